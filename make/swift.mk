@@ -42,8 +42,10 @@ quick_build   = env $(STATIC) EDDY_TEST_BUILD=1 EDDY_TESTS='$(QUICK_TESTS) $(TES
 # $(call release_programs,NAMES) and $(call quick_programs,NAMES) build programs, and copy them to .build/release.
 release_programs = $(call copy_programs,$(release_build),$(RELEASE_DIR),$(1))
 quick_programs   = $(call copy_programs,$(quick_build),$(QUICK_DIR),$(1))
+# A program is replaced by a rename, and only if it has changed, because a sweep may be starting it.
 copy_programs    = mkdir -p $(BUILD_DIR) && for program in $(3); do \
-  $(1) --product $$program && cp -fp $(2)/release/$$program $(BUILD_DIR) || exit; done
+  $(1) --product $$program || exit; built=$(2)/release/$$program copy=$(BUILD_DIR)/$$program; \
+  cmp -s $$built $$copy || { cp -f $$built $$copy.new && mv -f $$copy.new $$copy; } || exit; done
 
 # The test executables, which take --filter and --skip as `swift test` does.
 TEST_PROGRAM = testerPackageTests.xctest

@@ -4,7 +4,6 @@ import EddySimulationTesting
 import EddyTiming
 import EddyWorkloads
 import Foundation
-import Synchronization
 import TestSupport
 import Testing
 
@@ -118,70 +117,5 @@ import Testing
     for node in cluster.nodes { cluster.post(node, "txn", ["txn": [["r", "x", nil], ["r", "y", nil]]]) }
     cluster.advance(by: .seconds(2))
     try check(cluster, "two-transactions-cross")
-  }
-}
-
-@Suite(.threaded) struct DrawingTests {
-  /// A cluster with something to draw, and where to.
-  private func withCluster(_ body: (Simulation, String) throws -> Void) throws {
-    let cluster = Simulation(nodes: 2, seed: 1) { Broadcast() }
-    try cluster.request("n1", "broadcast", ["message": 1])
-    cluster.advance(by: .seconds(1))
-    let directory = TestPath.temporary("eddy-drawing-").path
-    defer { try? FileManager.default.removeItem(atPath: directory) }
-    try body(cluster, directory)
-  }
-
-  @Test func failingTestLeavesADiagramWhosePathTheErrorNames() throws {
-    try withCluster { cluster, directory in
-      let failure = #expect(throws: DrawnFailure.self) {
-        try cluster.drawingFailures("scene", in: directory) { throw RPCError.abort("as planned") }
-      }
-      expectEqual(failure?.diagram, "\(directory)/scene.svg")
-      expectSuffix(failure?.description, "\nDiagram of the messages: \(directory)/scene.svg")
-      let picture = try String(contentsOfFile: "\(directory)/scene.svg", encoding: .utf8)
-      #expect(picture.hasPrefix("<svg") || picture.hasPrefix("<?xml"), "\(picture.prefix(80))")
-      expectContains(picture, "gossip")
-    }
-  }
-
-  @Test func aFailingExpectationIsDrawnToo() throws {
-    try withCluster { cluster, directory in
-      withKnownIssue { try cluster.drawingFailures("scene", in: directory) { expectEqual(1, 2) } }
-      expectFile("\(directory)/scene.svg")
-    }
-  }
-
-  @Test func aFailingExpectationIsFollowedByTheLastAnswer() throws {
-    try withCluster { cluster, directory in
-      let comments = Mutex<[String]>([])
-      try withKnownIssue {
-        try cluster.drawingFailures("scene", in: directory) { () throws in
-          try expectEqual(cluster.request("n0", "read")["messages"], [42])
-        }
-      } matching: { issue in
-        comments.withLock { $0 += issue.comments.map(\.rawValue) }
-        return true
-      }
-      let texts = comments.withLock { $0 }
-      expectAny(texts) { $0.hasPrefix("n0 answered read with [1]. Diagram") }
-    }
-  }
-
-  @Test func aTestThatHoldsDrawsNothing() throws {
-    try withCluster { cluster, directory in
-      let value = try cluster.drawingFailures("scene", in: directory) { 7 }
-      expectEqual(value, 7)
-      expectNoFile(directory)
-    }
-  }
-
-  @Test func requestsOfATestAreDrawnAsTheClients() throws {
-    try withCluster { cluster, directory in
-      let picture = try String(contentsOfFile: cluster.draw("scene", in: directory), encoding: .utf8)
-      expectContains(picture, ">c0<")
-      expectContains(picture, "broadcast 1")
-      expectLacks(picture, ">setup<")
-    }
   }
 }

@@ -55,7 +55,7 @@ package struct DiagramContent {
     self.init(timeline)
     let sent: [Int] = timeline.messages.indices.filter { !timeline.isSetup($0) }
     omit(timeline.messages.count - sent.count, .message, "before the workload started")
-    messages = first(sent, .message)
+    messages = first(sent, limit: Self.defaultLimit)
     let isCut: Bool = messages.count < sent.count
     let last: Int? = isCut ? messages.flatMap(timeline.events(of:)).max() : timeline.events.indices.last
     window = .zero...(last.map { timeline.events[$0].time } ?? .zero)
@@ -67,6 +67,14 @@ package struct DiagramContent {
     omit(timeline.logLineCount - lines.count, .logLine, "outside the range shown")
     marks = first(withoutChatter(lines, of: "node"), .logLine)
     placeLanes()
+  }
+
+  /// The first of these messages. Notes when the others begin.
+  package mutating func first(_ candidates: [Int], limit: Int) -> [Int] {
+    guard candidates.count > limit else { return candidates }
+    let start: Instant = timeline.messages[candidates[limit]].sent
+    omit(candidates.count - limit, .message, "sent from \(start.clock) on, \(Self.reason(forLimit: limit))")
+    return Array(candidates[..<limit])
   }
 
   private mutating func first(_ candidates: [Int], _ subject: Omission.Subject) -> [Int] {

@@ -48,6 +48,19 @@ import Testing
     expectNil(zip(history, operations).first { !$0.hasSameFields(as: $1) })
     expectEqual(history.clientEntries.count { $0.kind == .invoke }, history.invocationCount)
   }
+
+  @Test func copiesOfAHistoryGrowApart() {
+    func start(_ fault: Fault) -> Operation {
+      FaultCodec.start(of: FaultRecord(fault, victims: ["n0"]), at: .zero)
+    }
+    var one = History([start(.pause)])
+    expectEqual(one.faults.map(\.fault), [.pause])
+    var other = one
+    one.append(start(.kill))
+    other.append(start(.stop))
+    expectEqual(one.faults.map(\.fault), [.pause, .kill])
+    expectEqual(other.faults.map(\.fault), [.pause, .stop])
+  }
 }
 
 extension Operation {

@@ -5,8 +5,8 @@ import Testing
 
 /// Texts as editors and other systems save them.
 @Suite(.threaded) struct TextDecoderTests {
-  /// In UTF-16, the bytes of the Chinese words are `W[&{:Nzz`.
-  private static let text = "{\"value\":\"é € 𝄞 字符为空\"}\r\nn1\n"
+  /// In UTF-16, the bytes of the Chinese words are `W[&{:Nzz`, and those of the last line include `,` and `;`.
+  private static let text = "{\"value\":\"é € 𝄞 字符为空\"}\r\nn1\n检查本地主机版本\n"
   private static let utf16: [UInt8] = bytes("\u{FEFF}" + text, .utf16LittleEndian)
 
   private static func bytes(_ text: String, _ encoding: String.Encoding) -> [UInt8] {

@@ -7,9 +7,9 @@ import EddyWire
 ///
 /// `time` is in nanoseconds since the start of operations. `process` is a number or `"nemesis"`. `error` is
 /// an array of a name and an optional text. `value`, `error`, `final?`, `node` and `client` may be absent.
-public enum HistoryFile {
+package enum HistoryFile {
   /// The text of `history.jsonl`. O(length of the history).
-  public static func encode(_ history: History) -> [UInt8] {
+  package static func encode(_ history: History) -> [UInt8] {
     var bytes: [UInt8] = []
     encode(history) { bytes += $0 }
     return bytes

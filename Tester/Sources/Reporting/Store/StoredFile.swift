@@ -26,7 +26,7 @@ package struct StoredFile {
     try ByteStream(path: path).readBytes(isGzip: isCompressed, take)
   }
 
-  /// The whole text, as UTF-8; see ``EddyHistory/TextDecoder``.
+  /// The whole text, as UTF-8; see `TextDecoder`.
   func contents() throws(StoredRunError) -> [UInt8] {
     var bytes: [UInt8] = []
     guard try read({ bytes += $0 }) else { throw StoredRunError("\(path) is truncated or corrupt") }

@@ -38,7 +38,7 @@ package struct TextDecoder {
   /// The rest of the text, at the end of the file.
   package func finish() throws(Problem) -> [UInt8] { try Self.utf8(held ?? []) }
 
-  /// A whole file, of which single lines may be damaged.
+  /// A whole file. Lines of UTF-8 may be damaged, but in UTF-16 one stray byte would garble all later lines.
   package static func utf8(_ bytes: [UInt8]) throws(Problem) -> [UInt8] {
     guard isUTF16(bytes) else {
       if hasWideLetters(bytes) { throw .otherEncoding }
@@ -85,7 +85,9 @@ package struct TextDecoder {
       defer { start = end + 1 }
       guard end - start >= 8 else { continue }
       let run: ArraySlice<UInt8> = bytes[start..<end]
-      let endsLine: Bool = end < bytes.count && "\r\n".utf8.contains(bytes[end])
+      // A zero follows the line break of little-endian UTF-16.
+      let endsLine: Bool =
+        end < bytes.count && "\r\n".utf8.contains(bytes[end]) && bytes[(end + 1)...].first != 0
       if endsLine, run.count(where: ",;|".utf8.contains) >= 3 { return true }
       let marks: [String] = ["\":", "':", "{:", "eddy_"]
       if run.count >= 16, marks.contains(where: { run.firstRange(of: $0.utf8) != nil }) { return true }

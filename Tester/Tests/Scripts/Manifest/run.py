@@ -88,8 +88,7 @@ class TesterManifest(ManifestTests, ScratchCase):
 
     def test_each_directory_of_tests_in_both_packages_is_a_module(self):
         short = test_directories(ROOT) | test_directories(TESTER)
-        directories = [*ROOT.glob("Tests/*Tests/Long"), *TESTER.glob("Tests/*Tests/Long")]
-        long = {path.parent.name.removesuffix("Tests") + "LongTests" for path in directories}
+        long = {path.parent.name.removesuffix("Tests") + "LongTests" for path in TESTER.glob("Tests/*Tests/Long")}
         self.assertEqual(self.names("test", "short"), short)
         self.assertEqual(self.names("test", "all"), short | long)
 

@@ -153,8 +153,7 @@ extension DiagramSelection {
       return Array(candidates[rest...])
     }
     isCut = true
-    omit(rest, .message, "sent from \(messages[candidates[filter.limit]].sent.clock) on, \(limitReason)")
-    return Array(candidates[..<filter.limit])
+    return content.first(candidates, limit: filter.limit)
   }
 
   /// The essential messages, and up to the limit those of the causal past and future that are nearest to them.

@@ -186,7 +186,7 @@ extension SimulationPlan {
 
 extension SimulationPlan {
   /// The options under the names of their flags, as in `options.json`.
-  public var json: JSONObject {
+  package var json: JSONObject {
     var object = JSONObject()
     for option in PlanOption.all { object[option.name] = option.json(self) }
     if !programFlags.isEmpty { object["program"] = .array(programFlags.map { .string($0) }) }
@@ -195,7 +195,7 @@ extension SimulationPlan {
   }
 
   /// Reads `options.json`. Options that are missing have their defaults; unknown members are ignored.
-  public init(json: JSONObject) throws(OptionError) {
+  package init(json: JSONObject) throws(OptionError) {
     var texts: [String: String] = [:]
     for option in PlanOption.all {
       guard let value = json[option.name] else { continue }
@@ -216,10 +216,10 @@ extension SimulationPlan {
 
 extension TestOptions {
   /// The options under the names of their flags, as in `options.json`.
-  public var json: JSONObject { SimulationPlan(self).json }
+  package var json: JSONObject { SimulationPlan(self).json }
 
   /// Reads the options of `options.json`; see ``SimulationPlan/init(json:)``.
-  public init(json: JSONObject) throws(OptionError) { self = try SimulationPlan(json: json).options }
+  package init(json: JSONObject) throws(OptionError) { self = try SimulationPlan(json: json).options }
 }
 
 extension PlanOption {

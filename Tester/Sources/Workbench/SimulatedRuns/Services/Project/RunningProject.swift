@@ -140,8 +140,8 @@ final class RunningProject {
     }
   }
 
-  /// Gives the services, the deployments, the course and the calls their turns, until no service changes any more.
-  func advance(withCourse advancePhase: () -> Void) {
+  /// Gives the services, the deployments, the phase and the calls their turns, until no service changes any more.
+  func advance(withPhase advancePhase: () -> Void) {
     repeat {
       hasChanged = false
       for node in states.indices { send(.deadline, to: node) }
