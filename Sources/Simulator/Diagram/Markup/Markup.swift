@@ -84,7 +84,7 @@ extension Markup {
     case ">": raw("&gt;")
     case "&": raw("&amp;")
     case "\"": raw("&quot;")
-    case "\n", "\t": bytes.append(UInt8(scalar.value))
+    case "\n", "\t", " "..."~": bytes.append(UInt8(scalar.value))
     case "\u{0}"..<" ": write(Unicode.Scalar(0x2400 + scalar.value) ?? "\u{FFFD}")
     case "\u{7F}": write("\u{2421}")
     case "\u{80}"..."\u{9F}", "\u{FFFE}", "\u{FFFF}": write("\u{FFFD}")
