@@ -79,9 +79,11 @@ import Testing
     try #"{"name": "Sums", "runs": 1, "challenges": [{"name": "one", "points": 1, "flags": \#(flags)}]}"#
       .write(to: plan, atomically: true, encoding: .utf8)
     let grades = store.appending(path: "grades")
-    let text = try eddy([
+    let words: [String] = [
       "grade", plan.path, "--output", grades.path, "--bin", Files.node("mistaken"), "--", "no-key",
-    ]).text
+    ]
+    // A confined node sees the working directory, and this one imports a module from the examples.
+    let text = try output(of: Files.executable("eddy"), words, in: TestPath.root).text
     for file in ["submission/grade.html", "grades.json"] {
       let content = try String(contentsOf: grades.appending(path: file), encoding: .utf8)
       expectContains(content, "got an error from lin-kv, and", "\(text)")
