@@ -17,7 +17,7 @@ struct CheckCommand: ParsableCommand {
     commandName: "check",
     abstract: "Check a history file or a stored run for consistency anomalies.",
     discussion: """
-      The path can be a history file (JSON, EDN or CSV, optionally compressed with gzip), - for standard \
+      The path can be a history file (JSON, EDN or CSV, optionally compressed), - for standard \
       input, the directory of an Eddy or Maelstrom run, the name of a run in the results directory, or a \
       workload name for its latest run. The exit code is 0 for Valid, 1 for Invalid and 2 for Unknown.
 
@@ -126,13 +126,13 @@ struct CheckCommand: ParsableCommand {
           _ = try keepResults(in: own, before: results, console)
         }
         if edn { try RunDirectory(at: own).writeEDN(history, results) }
-        console.report(PageOutcome.written("\(own)/index.html").announce(in: store))
+        console.report(ReportOutcome.written("\(own)/index.html").announce(in: store))
       } else {
         console.show("writing the HTML report")
         let directory = try write(results, of: stored, options, console)
         console.clear()
         console.updateIndex(of: store)
-        console.report(PageOutcome.written("\(directory.path)/index.html").announce(in: store))
+        console.report(ReportOutcome.written("\(directory.path)/index.html").announce(in: store))
       }
     } catch {
       console.report(

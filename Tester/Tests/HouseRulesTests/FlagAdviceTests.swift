@@ -9,7 +9,7 @@ import Testing
     ["Sources/Simulator/Simulation", "Sources/Simulator/Diagram"]
     + [
       "Workbench/Run", "Workbench/SimulatedRuns", "Workbench/Sweeps", "Workbench/ProcessCluster",
-      "Reporting/Diagnosis", "Checking/RaftLab", "Checking/Checkers/Challenges", "Workbench/Engine/Running",
+      "Reporting/Diagnosis", "Checking/RaftLab", "Checking/Checkers/Challenges", "Workbench/Engine/OneSeed",
       "Workbench/Engine/Sweep",
     ].map { "Tester/Sources/\($0)" }
   /// Usage errors, and what concerns only Compose tests, built-in nodes, `--budget` or `eddy replay`.

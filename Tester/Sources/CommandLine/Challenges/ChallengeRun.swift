@@ -43,38 +43,43 @@ struct ChallengeRun {
 
   private func lookForBugsThenMeasure() throws -> TestResult {
     let search: TestResult = try lookForBugs()
-    return search.verdict == .valid ? try measure(on: console) : search
+    return search.verdict == .valid ? try measure() : search
   }
 
   private func measureThenLookForBugs() throws -> TestResult {
     // The output of a run that meets the limits would hide a later failure, so it is held back.
     let held: Descriptor = try FileSystem.memoryFile(with: "")
-    let measurement: TestResult = try measure(on: command.verbose ? console : Console(output: held.number))
+    var isHidden: Bool = false
+    defer {
+      if !isHidden, let output = try? FileSystem.bytes(of: "/proc/self/fd/\(held.number)"), !output.isEmpty {
+        console.report(String(decoding: output.dropLast(), as: UTF8.self))
+      }
+    }
+    let measurement: TestResult = try measure(into: command.verbose ? 1 : held.number)
     if measurement.verdict == .valid, let directory = measurement.directory,
       ChallengeTable.Row(challenge, try figures(of: measurement)).isSolved
     {
       console.print("The limits are met. The nodes must also survive partitions.")
       let search: TestResult = try lookForBugs()
-      guard search.verdict == .valid else { return search }
+      isHidden = search.verdict != .valid
+      if isHidden { return search }
       RunName.setLatestPage("\(directory)/index.html", in: store)
     }
-    let output: [UInt8] = try FileSystem.bytes(of: "/proc/self/fd/\(held.number)")
-    if !output.isEmpty { console.report(String(decoding: output.dropLast(), as: UTF8.self)) }
     return measurement
   }
 
   /// The run to which the limits apply. A sweep keeps the files of a run that fails only.
-  private func measure(on output: Console) throws -> TestResult {
+  private func measure(into output: Int32 = 1) throws -> TestResult {
     let faults: [String] = measuresWithFaults ? challenge.faultFlags : []
-    return try run(faults + (command.simulate ? ["--seed", "\(seeds.lowerBound)"] : []), on: output)
+    return try run(faults + (command.simulate ? ["--seed", "\(seeds.lowerBound)"] : []), into: output)
   }
 
   /// Looks for races with drawn timing. A seed whose nodes may only be too slow for it is decided without it.
   private func lookForBugs() throws -> TestResult {
     let faults: [String] = measuresWithFaults ? [] : challenge.faultFlags
-    guard command.simulate else { return faults.isEmpty ? TestResult(.valid) : try run(faults, on: console) }
+    guard command.simulate else { return faults.isEmpty ? TestResult(.valid) : try run(faults) }
     let range: [String] = ["--seeds", "\(seeds.lowerBound)..\(seeds.upperBound)", "--until-failure"]
-    let sweep: TestResult = try run(faults + Challenge.searchFlags + range + command.jobFlags, on: console)
+    let sweep: TestResult = try run(faults + Challenge.searchFlags + range + command.jobFlags)
     guard try stage(after: .drawnTiming, sweep) != nil else { return sweep }
     console.report(
       """
@@ -92,7 +97,7 @@ struct ChallengeRun {
 
   private func decide(_ seed: UInt64, from current: SeedStage, faults: [String]) throws -> TestResult {
     let timing: [String] = current == .drawnTiming ? Challenge.searchFlags : []
-    let result: TestResult = try run(faults + timing + ["--seed", "\(seed)"], on: console)
+    let result: TestResult = try run(faults + timing + ["--seed", "\(seed)"])
     guard let next = try stage(after: current, result) else { return result }
     return try decide(seed, from: next, faults: faults)
   }
@@ -107,8 +112,8 @@ struct ChallengeRun {
     try result.directory.flatMap { try ResultsReader.read($0) }.map(RunFigures.init)
   }
 
-  /// Runs the test of the challenge's page with further flags.
-  private func run(_ flags: [String], on output: Console) throws -> TestResult {
+  /// Runs the test of the challenge's page with further flags, and prints its results on the descriptor `output`.
+  private func run(_ flags: [String], into output: Int32 = 1) throws -> TestResult {
     let program = NodeCommand(bins: [command.bin].compactMap(\.self), arguments: command.arguments)
     let filled: NodeCommand = program.replacing("{workload}", with: challenge.workload)
     let kept: [String] =
@@ -120,6 +125,7 @@ struct ChallengeRun {
     let mode: [String] = command.simulate ? ["--simulate"] : []
     let own: [String] =
       ["challenge", challenge.word] + program.words(around: mode + command.environmentFlags)
-    return try TestEngine.runInFork(TestRequest(parsing: words, origin: .challenge(own)), observer: output)
+    let request = try TestRequest(parsing: words, origin: .challenge(own))
+    return try TestEngine.runInFork(request, observer: Console(output: output))
   }
 }

@@ -208,7 +208,10 @@ int32_t eddy_fork_job(int32_t input, int32_t output, int32_t errors, eddy_proces
     sigset_t none;
     sigemptyset(&none);
     pthread_sigmask(SIG_SETMASK, &none, NULL);
-    if (dup2(input, STDIN_FILENO) < 0 || dup2(output, STDOUT_FILENO) < 0 || dup2(errors, STDERR_FILENO) < 0) _exit(1);
+    if (dup2(input, STDIN_FILENO) < 0 || dup2(output, STDOUT_FILENO) < 0 || dup2(errors, STDERR_FILENO) < 0) {
+      // Not 1, which is the exit code of a failed test.
+      _exit(255);
+    }
     return 0;
   }
   int32_t pidfd = (int32_t)eddy_result_of(syscall(SYS_pidfd_open, child, 0));

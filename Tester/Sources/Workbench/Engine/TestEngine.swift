@@ -4,7 +4,8 @@ import EddyRun
 import EddyRunner
 import EddySweeps
 
-/// The one way to run a test. All commands, challenges and grades go through ``run(_:observer:)``.
+/// The one way to run a test. `eddy simulate`, `test` and `replay`, challenges and grades all call
+/// ``run(_:observer:)``.
 package enum TestEngine {
   /// Runs a test to its verdict. Throws ``UsageError`` or ``FileProblem`` if the request cannot be carried out.
   ///
@@ -24,6 +25,7 @@ package enum TestEngine {
   private static func simulate(_ request: TestRequest, _ observer: any TestObserver) throws -> TestResult {
     do {
       let test: PreparedTest = try Preparation(request, observer).run()
+      // The Raft lab has its own sweep, of which this request is one batch.
       if request.isJob, let list = request.sweep.seeds {
         return TestResult(try SeedBatch(test: test).run(list.seeds.bounds))
       }
@@ -31,8 +33,8 @@ package enum TestEngine {
       let session = SimulationSession(test: test, observer: observer)
       if let outcome = test.ending { return try session.concludePreparation(outcome) }
       if request.listsFaults { return request.isDrawn ? try session.listSites() : session.listFaults() }
-      return request.isSweep && !request.isJob
-        ? try SweepSession(test, observer).run() : try session.runInTurn()
+      if request.isSweep, !request.isJob { return try SweepSession(test, observer).run() }
+      return try session.runInTurn()
     } catch let fault as MissingFault where request.replay != nil {
       return fault.conclude(observer)
     } catch let fault as MissingFault {

@@ -8,9 +8,9 @@ package import EddyTiming
 /// Runs a range of seeds in batches, and adds up what they find. Each batch is a process of its own; `jobs` of them run
 /// at a time.
 ///
-/// A batch is a fork, so it inherits the prepared test. It prints a ``SweepFinding`` for each failing seed, and
-/// for each whose run is in doubt, and after each seed that it has run it. If its process ends early, the seed that it
-/// was at counts as a failure too, and another process goes on behind that seed.
+/// A batch is a fork, so it inherits the prepared test. It reports each seed that it has run, with a ``SweepFinding`` if
+/// the seed fails or is in doubt. If its process ends early, its current seed counts as a failure too, and another
+/// process goes on after that seed.
 package final class SeedSweep {
   /// The work of one fork.
   package struct Batch {

@@ -123,8 +123,8 @@ struct RaftChallenge {
       for: seed, flags: command.storeFlags + command.verboseFlags + command.shrinkFlags)
     let own: [String] = challengeWords(
       for: step, flags: ["--schedule", sweep.schedule.name] + command.environmentFlags)
-    let request = try TestRequest(parsing: words, origin: .challenge(own))
-    let verdict: TestVerdict = try TestEngine.runInFork(request, observer: console).verdict
+    let request = try TestRequest(parsing: words, origin: .raftStep(own))
+    let verdict: TestVerdict = try TestEngine.runInFork(request, observer: Console()).verdict
     switch verdict {
     case .invalid, .aborted: break
     case .valid, .unknown:

@@ -203,8 +203,8 @@ void eddy_stop_below(int32_t keeper);
 /// as SIGSEGV has its default effect there: no backtrace is written.
 int32_t eddy_fork(int32_t errors);
 
-/// As `eddy_fork`, but the child leads its own process group, has these standard streams, and blocks no signal. Fills in
-/// `process` in the parent.
+/// As `eddy_fork`, but the child leads its own process group, has these standard streams, and blocks no signal.
+/// Ignored signals stay ignored. Fills in `process` in the parent.
 int32_t eddy_fork_job(int32_t input, int32_t output, int32_t errors, eddy_process *process);
 
 /// Waits for the end of a forked child, which meanwhile gets the signals that ask this process to end. Those that this

@@ -37,7 +37,7 @@ package struct Preparation {
       }
       throw error
     }
-    if let replay, let suite = test.seeds as? SuiteRunner {
+    if let replay, let suite = test.source as? SuiteRunner {
       test.selectedSeeds = try suite.seeds(of: replay.stored, plan: test.planner.plan(), observer)
     }
     return test
@@ -60,9 +60,7 @@ package struct Preparation {
     try request.reports.prepare(
       for: request.arguments, sparing: [request.sweep.findings].compactMap(\.self), observer)
     guard !request.isJob else { return planner }
-    // A step of the Raft lab has its own heading.
-    let isRaftStep: Bool = request.challenge?.dropFirst().first?.hasPrefix("raft-") == true
-    if replay == nil, !isRaftStep { observer.print(planner.heading(plan)) }
+    if replay == nil, !request.isRaftStep { observer.print(planner.heading(plan)) }
     for note in request.warningsOnFlags(planner.target) + notes { observer.print(note) }
     return planner
   }
@@ -85,7 +83,7 @@ package struct Preparation {
       }
     }
     // The baseline is seed 0.
-    guard let suite = test.seeds as? SuiteRunner, request.isSweep || plan.options.seed > 0 else {
+    guard let suite = test.source as? SuiteRunner, request.isSweep || plan.options.seed > 0 else {
       return test
     }
     var settings: RunSettings = test.settingsForReport(on: 0, observer)

@@ -14,7 +14,7 @@ import EddyTiming
 package struct PreparedTest {
   var planner: Planner
   let runner: Runner
-  let seeds: any SeedSource
+  let source: any SeedSource
   let keptData: KeptData = KeptData()
   /// The run after which no seed can run: one that was interrupted, or a baseline that leaves no fault to try.
   var ending: SimulationOutcome?
@@ -32,7 +32,7 @@ package struct PreparedTest {
     runner.stepTimeout = request.stepTimeout ?? runner.stepTimeout
     runner.deadline = request.sweep.budget.map { System.monotonicNow + $0 }
     runner.plantedTrap = request.plantedTrap
-    seeds = SuiteRunner(runner) ?? PlannedSeeds(runner: runner)
+    source = SuiteRunner(runner) ?? PlannedSeeds(runner: runner)
   }
 
   var request: TestRequest { planner.request }
@@ -41,14 +41,14 @@ package struct PreparedTest {
   var hasPrograms: Bool { target.kind.runsPrograms }
   var knownFailures: [String] { planner.knownFailures }
   /// Whether reruns look for the cause of a failure.
-  var hasReruns: Bool { !request.skipsReruns && seeds.searchesForCauses }
+  var hasReruns: Bool { !request.skipsReruns && source.searchesForCauses }
 
   /// The plan of the first run.
   package func firstPlan() throws -> SimulationPlan { try planner.plan(seed: selectedSeeds?.first) }
 
   /// Runs a plan for a debugger, which needs no outcome.
   package func inspect(_ plan: SimulationPlan, _ settings: RunSettings) throws {
-    _ = try seeds.run(plan, settings)
+    _ = try source.run(plan, settings)
   }
 
   /// The plan of a seed: its own, or one that is drawn from another of these seeds. See ``SweepGuide``.
@@ -72,12 +72,13 @@ package struct PreparedTest {
     default: break
     }
     return ReplayCommandLine(
-      of: outcome, request, isOwnPlan: isOwnPlan, fault: seeds.faultName(of: seed), ownSelection: selection)
+      of: outcome, request, isOwnPlan: isOwnPlan, fault: source.faultName(of: seed), ownSelection: selection)
   }
 
   /// The settings of a run that may be shown and stored. Begins its progress line.
   func settingsForReport(on seed: UInt64, _ observer: any TestObserver) -> RunSettings {
-    settings(showing: seeds.title(of: seed), isPreparing: seed == 0 && request.project.suite != nil, observer)
+    settings(
+      showing: source.title(of: seed), isPreparing: seed == 0 && request.project.suite != nil, observer)
   }
 
   func settings(showing title: String, isPreparing: Bool = true, _ observer: any TestObserver) -> RunSettings
@@ -115,7 +116,7 @@ package struct PreparedTest {
   func run(_ plan: SimulationPlan, _ settings: RunSettings, warnings: [Diagnostic]? = nil) throws
     -> SimulationOutcome
   {
-    var outcome = try seeds.run(plan, settings)
+    var outcome = try source.run(plan, settings)
     let awaitsSetup: Bool = runner.target.project?.test.awaitsSetup ?? true
     outcome.isSetupIgnored = outcome.isSetupSaid && !awaitsSetup && !outcome.isTrial
     let skips = request.texts[PlanOption.without.name] == nil ? nil : outcome.unusedSkips

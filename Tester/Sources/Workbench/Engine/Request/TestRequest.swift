@@ -11,6 +11,8 @@ package struct TestRequest {
     case user
     /// `eddy challenge` has chosen them. The arguments take that challenge again, without its seeds.
     case challenge([String])
+    /// The same for the failing seed of a Raft step, which prints its own heading.
+    case raftStep([String])
     /// A grade or a Raft step has chosen them, and runs the test as a ``Job``.
     case job
   }
@@ -89,7 +91,13 @@ extension TestRequest {
   var jobCount: Int { jobs ?? System.processorCount }
 
   var isJob: Bool { if case .job = origin { true } else { false } }
-  var challenge: [String]? { if case .challenge(let words) = origin { words } else { nil } }
+  var isRaftStep: Bool { if case .raftStep = origin { true } else { false } }
+  var challenge: [String]? {
+    switch origin {
+    case .challenge(let words), .raftStep(let words): words
+    case .user, .job: nil
+    }
+  }
   /// Whether the command that the user has typed accepts none of the flags, so that advice on them would mislead.
   var hasFixedFlags: Bool { isJob || challenge != nil }
 

@@ -169,7 +169,10 @@ final class RunningJob {
       return try ChildProcess(launch, standardInput: input, standardOutput: output, standardError: errors)
     }
     return try ChildProcess(standardInput: input, standardOutput: output, standardError: errors) {
-      do { try job.bounds.map(enter) } catch { return 255 }
+      do { try job.bounds.map(enter) } catch {
+        System.writeToStandardError("error: cannot set the variables of the job: \(error)\n")
+        return 255
+      }
       return body()
     }
   }

@@ -13,12 +13,12 @@ import EddySweeps
 extension SimulationSession {
   func listFaults() -> TestResult {
     observer.print("seed  fault")
-    let names: [String] = test.seeds.faultNames
+    let names: [String] = test.source.faultNames
     for (index, name) in names.enumerated() {
       let seed: String = "\(index + 1)"
       observer.report(seed.padded(to: 6) + "\(name)")
     }
-    if let rest = test.seeds.omissions(besides: { _ in true }) { observer.print(rest) }
+    if let rest = test.source.omissions(besides: { _ in true }) { observer.print(rest) }
     return TestResult(.valid)
   }
 

@@ -5,7 +5,7 @@ import EddyReport
 import EddyStore
 
 /// The file of a sweep's HTML report. It is written when the seeds have run, and again with the causes and links.
-struct SweepPage {
+struct SweepReportFile {
   private let store: String
   private let name: String
   private let summary: String
@@ -33,7 +33,7 @@ struct SweepPage {
     links[seed] = "../\(names.joined(separator: "/"))/index.html"
   }
 
-  func write(_ report: SweepReport) -> PageOutcome {
+  func write(_ report: SweepReport) -> ReportOutcome {
     var report = report
     report.summary = summary
     report.links = links

@@ -18,7 +18,7 @@ final class SweepEnding {
   private let warnings: [Diagnostic]
   private let printer: FindingPrinter
   private let session: SimulationSession
-  private var page: SweepPage
+  private var page: SweepReportFile
   /// The seed whose run has been shown. The last lines leave out its failures.
   private var shownSeed: UInt64?
 
@@ -29,7 +29,7 @@ final class SweepEnding {
     precondition(session.isSweep, "only the sweep reports a verdict")
     (self.sweep, self.part, self.whole) = (sweep, part, whole)
     (self.warnings, self.printer, self.session) = (warnings, printer, session)
-    page = SweepPage(store: session.request.store, seeds: part.bounds, summary: sweep.summary)
+    page = SweepReportFile(store: session.request.store, seeds: part.bounds, summary: sweep.summary)
     for (seed, run) in sweep.keptRuns { page.link(seed, to: run.directory) }
   }
 
@@ -43,7 +43,7 @@ final class SweepEnding {
     let first: UInt64? = isStopped || conclusion.verdict == .valid ? nil : sweep.first
     // A suite's replay must find the files that its baseline has found.
     let waitsForReplay: Bool = first != nil && request.project.suite != nil && session.isStoreMounted
-    var written: PageOutcome? = waitsForReplay ? nil : page.write(conclusion.report)
+    var written: ReportOutcome? = waitsForReplay ? nil : page.write(conclusion.report)
     showRemarks(of: conclusion, replayed: first)
 
     // An error of a replay waits until the verdict has been reported.
@@ -86,10 +86,10 @@ final class SweepEnding {
     conclusion.table.arguments = request.arguments
     conclusion.table.warnings += warnings.map(\.line)
     conclusion.hasFixedFlags = request.hasFixedFlags
-    conclusion.faultNames = session.test.seeds.faultNames
+    conclusion.faultNames = session.test.source.faultNames
     conclusion.sites = session.planner.sites?.trials ?? []
     if request.project.suiteFaults.isEmpty || request.sweep.seeds != nil {
-      conclusion.omissions = session.test.seeds.omissions { whole.contains($0) || sweep.seeds.contains($0) }
+      conclusion.omissions = session.test.source.omissions { whole.contains($0) || sweep.seeds.contains($0) }
     }
     return conclusion
   }

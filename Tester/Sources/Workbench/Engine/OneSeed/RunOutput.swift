@@ -83,7 +83,7 @@ struct RunOutput {
 
   func showEnd(
     of found: RunConclusion.Explanation, steps: [String], reproducibility: Reproducibility?,
-    page: PageOutcome,
+    page: ReportOutcome,
     notes: [String]
   ) {
     observer.clear()

@@ -20,9 +20,9 @@ extension PreparedTest {
     title.identity =
       SweepIdentity(of: target, inputs: inputs, arguments: request.identityOfSweep).fingerprint
     title.knownFailures = knownFailures
-    title.faultNames = self.seeds.faultNames
+    title.faultNames = source.faultNames
     title.sites = planner.sites?.trials ?? []
-    title.omissions = self.seeds.omissions { $0 <= seeds.bounds.upperBound }
+    title.omissions = source.omissions { $0 <= seeds.bounds.upperBound }
     let recorder: SweepRecorder
     do throws(SweepFile.Problem) { recorder = try SweepRecorder(path: path, title) } catch {
       throw FileProblem("--findings: \(error)")

@@ -13,7 +13,7 @@ import EddySweeps
 struct SweepSession {
   private let test: PreparedTest
   private let observer: any TestObserver
-  /// Shows and stores the runs that fail.
+  /// Runs none of the seeds. It shows and stores the runs that fail.
   private let session: SimulationSession
 
   init(_ test: PreparedTest, _ observer: any TestObserver) {
@@ -27,14 +27,14 @@ struct SweepSession {
   private var runner: Runner { test.runner }
 
   func run() throws -> TestResult {
-    let (seeds, urgent): (SeedRanges, [UInt64]) = try test.seeds.select(for: test, observer)
+    let (seeds, urgent): (SeedRanges, [UInt64]) = try test.source.select(for: test, observer)
     try readInactiveServices()
     var part: SeedRanges = seeds
     if let shard = request.sweep.part {
       guard let own = shard.seeds(of: seeds) else { return try concludeEmpty(shard, of: seeds) }
       part = own
     }
-    test.seeds.beginSweep(of: part.count, observer)
+    test.source.beginSweep(of: part.count, observer)
     let (recorder, warnings) = try test.openFindings(of: part, among: seeds, observer)
     let printer = FindingPrinter(observer)
     let sweep: SeedSweep = try runBatches(of: part, among: seeds, first: urgent, recorder, printer)
@@ -67,12 +67,12 @@ struct SweepSession {
     -> SeedSweep
   {
     let sweep = SeedSweep(
-      seeds: seeds, of: whole, mayGrow: test.seeds.mayAddSeeds,
+      seeds: seeds, of: whole, mayGrow: test.source.mayAddSeeds,
       jobs: request.jobCount, isPinned: test.hasPrograms,
       isGuided: request.swarmMode == .search && test.hasPrograms, recorder: recorder
-    ) { batch in SeedBatch.runInFork(batch, isOnly: seeds.count == 1, of: session).exitCode }
+    ) { batch in SeedBatch.runAndReport(batch, isOnly: seeds.count == 1, of: session).exitCode }
     sweep.endsAtFailure = request.sweep.endsAtFailure
-    sweep.runsFirstAlone = sweep.endsAtFailure && test.seeds.hasSuspects
+    sweep.runsFirstAlone = sweep.endsAtFailure && test.source.hasSuspects
     sweep.pace.deadline = runner.deadline.take()
     sweep.urgent = first[...]
     sweep.knownFailures = test.knownFailures
@@ -91,7 +91,7 @@ struct SweepSession {
 
   /// A shard without seeds passes only if nobody could know the number of seeds in advance.
   private func concludeEmpty(_ shard: SweepPart, of seeds: SeedRanges) throws -> TestResult {
-    guard let reason = test.seeds.reasonForEmptyShard else {
+    guard let reason = test.source.reasonForEmptyShard else {
       throw UsageError(
         "--part: part \(shard.number)/\(shard.count) is empty, because there are only \(seeds.count) seeds")
     }

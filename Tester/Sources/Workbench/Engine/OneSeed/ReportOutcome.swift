@@ -2,7 +2,7 @@ package import EddyHistory
 import EddyStore
 
 /// The HTML report that a command has written.
-package enum PageOutcome {
+package enum ReportOutcome {
   case written(String)
   case failed(Diagnostic)
 

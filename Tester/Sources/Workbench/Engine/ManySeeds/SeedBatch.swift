@@ -17,15 +17,16 @@ struct SeedBatch {
 
   private var endsAtFailure: Bool { test.request.sweep.endsAtFailure }
 
-  /// All that a fork of a sweep does.
+  /// All that a fork of a sweep does. The sweep takes its verdict from the messages, and not from the result.
   ///
   /// - Parameter isOnly: Whether the sweep has a single seed.
-  static func runInFork(_ batch: SeedSweep.Batch, isOnly: Bool, of session: SimulationSession) -> TestVerdict
+  static func runAndReport(_ batch: SeedSweep.Batch, isOnly: Bool, of session: SimulationSession)
+    -> TestVerdict
   {
     session.runner.becomeJob(on: batch.processor)
     var own = SeedBatch(test: session.test, plans: batch.plans)
     // Reruns, and flags that print more of the run, need a replay.
-    if !session.test.seeds.searchesForCauses, !session.request.showsMoreOfRun {
+    if !session.test.source.searchesForCauses, !session.request.showsMoreOfRun {
       own.keep = { session.keep($0, $1, after: batch.keptRuns, isOnly: isOnly) }
     }
     do { return try own.run(batch.seeds) } catch {
@@ -45,6 +46,7 @@ struct SeedBatch {
       trapGuard.seed = next
       var fails = true
       switch try test.runner.inFork({ try sweep(next...seeds.upperBound).exitCode }) {
+      // Programs cannot crash this process, so they run without a further fork.
       case nil: return try sweep(next...seeds.upperBound) == .valid ? verdict : .invalid
       case .exited(let status): return status == 0 ? verdict : TestVerdict(.code(status))
       case .trapped(let trap):
@@ -70,7 +72,7 @@ struct SeedBatch {
         let plan: SimulationPlan = try test.plan(of: seed, among: plans)
         if try report(on: test.run(plan, reportingProgress(of: seed))) { verdict = .invalid }
         if verdict == .valid || !endsAtFailure {
-          let (suspects, others) = try test.seeds.seeds(following: plan, reportingProgress(of: seed))
+          let (suspects, others) = try test.source.seeds(following: plan, reportingProgress(of: seed))
           if !suspects.isEmpty { Job.send(.next(suspects, areUrgent: true)) }
           if !others.isEmpty { Job.send(.next(others, areUrgent: false)) }
         }

@@ -83,7 +83,7 @@ extension SimulationSession {
     let plan = outcome.plan
     var facts: JSONObject = ["replay": .string(outcome.command)]
     facts["project"] = runner.target.project.map { .string($0.test.composition.name) }
-    let fault: String? = test.seeds.faultName(of: plan.seed)
+    let fault: String? = test.source.faultName(of: plan.seed)
     facts[SuiteRunner.faultOption] = fault.map { .string($0) }
     for (key, value) in plan.json where plan.options.json[key] != value { facts[key] = value }
     let secrets: [String] = (plan.programFlags + plan.nodeArguments).flatMap(Secrets.known.variables)

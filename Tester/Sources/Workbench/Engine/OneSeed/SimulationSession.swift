@@ -39,7 +39,7 @@ struct SimulationSession {
   func runInTurn() throws -> TestResult {
     if hasPrograms { System.announceInterruptions() }
     let first: SimulationPlan = try test.firstPlan()
-    try test.seeds.check(first.seed)
+    try test.source.check(first.seed)
     var result = TestResult(.valid)
     for run in 0..<(test.selectedSeeds?.count ?? request.testCount) {
       if let signal = interruption.signal { return TestResult(.interrupted(signal)) }

@@ -52,7 +52,7 @@ final class PendingFiles {
   }
 
   /// Writes the list of runs anew. Returns the path of the run's page, or the first error.
-  func finish() -> PageOutcome {
+  func finish() -> ReportOutcome {
     switch conclusion.directory {
     case .failure(let error):
       return .failed(UnwrittenFiles.error(.runNotStored, "this run was not stored: \(error)"))
