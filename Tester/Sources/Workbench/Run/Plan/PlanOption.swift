@@ -1,5 +1,5 @@
 import EddyHistory
-import EddyWire
+package import EddyWire
 
 /// An option of a run: its flag on the command line, its key in `options.json`, and how it reads its value
 /// into a plan and writes it from one.
