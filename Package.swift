@@ -10,6 +10,10 @@ let settings: [SwiftSetting] = [
   .enableUpcomingFeature("MemberImportVisibility"),
   // The tester has the same flag, and so sees the `package` declarations. It replaces `packageAccess`.
   .unsafeFlags(["-package-name", "eddy"]),
+  // A debug build needs neither the compiler's checks of its own output, nor an index of the system's modules.
+  .unsafeFlags(
+    ["-Xfrontend", "-disable-llvm-verify", "-Xfrontend", "-sil-verify-none", "-index-ignore-system-modules"],
+    .when(configuration: .debug)),
 ]
 
 /// The Makefile's quick build passes `-Onone` to all packages, which the daemon's modules override.
@@ -49,10 +53,15 @@ func program(_ name: String, at path: String, _ dependencies: [Target.Dependency
     swiftSettings: optimized, linkerSettings: [staticRuntime])
 }
 
+/// In one job, a module of tests expands each macro once, and compiles in two thirds of the time.
+let inOneJob: SwiftSetting = .unsafeFlags([
+  "-whole-module-optimization", "-disable-batch-mode", "-no-emit-module-separately-wmo", "-num-threads", "1",
+])
+
 func tests(_ name: String, _ dependencies: [Target.Dependency], exclude: [String] = []) -> Target {
   .testTarget(
     name: name, dependencies: dependencies + ["TestSupport"], exclude: exclude, packageAccess: false,
-    swiftSettings: settings)
+    swiftSettings: settings + [inOneJob])
 }
 
 let logging: Target.Dependency = .product(name: "Logging", package: "swift-log")

@@ -90,8 +90,9 @@ import Testing
   }
 
   /// The leader has fallen silent before, and no client wakes it.
-  @Test(arguments: UInt64(1)...4) func aSnapshotOfManyPiecesArrivesThroughLossAndARestart(seed: UInt64) throws
-  {
+  @Test(.slowInDebugBuilds, arguments: UInt64(1)...4) func aSnapshotOfManyPiecesArrivesThroughLossAndARestart(
+    seed: UInt64
+  ) throws {
     let (cluster, leader) = try cluster(threshold: 300, seed: seed)
     let other = (leader + 1) % 3
     cluster.kill(other)
@@ -136,7 +137,7 @@ import Testing
     expectContains((100_000...400_000), written)
   }
 
-  @Test func aFollowerThatLagsALittleNeedsNoSnapshotHoweverLargeTheState() throws {
+  @Test(.slowInDebugBuilds) func aFollowerThatLagsALittleNeedsNoSnapshotHoweverLargeTheState() throws {
     let (cluster, leader) = try cluster(threshold: 300)
     write(cluster, at: leader, from: 1_000, to: 9_000)
     var pieces = 0

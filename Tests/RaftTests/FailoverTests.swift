@@ -5,7 +5,7 @@ import Testing
 
 /// How long, in virtual time, nothing is committed after the leader is lost, at 100 ms between nodes.
 @Suite(.threaded) struct FailoverTests {
-  @Test(arguments: [3], [false, true]) func theMajorityGoesOnWithinASecond(
+  @Test(.slowInDebugBuilds, arguments: [3], [false, true]) func theMajorityGoesOnWithinASecond(
     count: Int, isKilled: Bool
   )
     throws

@@ -36,7 +36,9 @@ import Testing
   }
 
   /// Random kills, after which nodes remember nothing: no invariant breaks, and no read is wrong.
-  @Test(arguments: 0..<16 as Range<UInt64>) func forgetfulNodesAreSilentRatherThanWrong(seed: UInt64) {
+  @Test(.slowInDebugBuilds, arguments: 0..<16 as Range<UInt64>) func forgetfulNodesAreSilentRatherThanWrong(
+    seed: UInt64
+  ) {
     var random = TestRandom(seed: seed)
     let count = 2 + Int(seed % 4)
     let cluster = RaftCluster(count: count, seed: seed)

@@ -4,7 +4,7 @@ import Testing
 
 /// Random faults over many seeds: the invariants hold at every step, and the cluster works once they end.
 @Suite(.threaded) struct RaftCampaignTests {
-  @Test(arguments: [0, 4]) func everyCampaignIsSafeAndEndsWell(seed: Int) {
+  @Test(.slowInDebugBuilds, arguments: [0, 4]) func everyCampaignIsSafeAndEndsWell(seed: Int) {
     expectNil(RaftCampaign(seed: seed).run())
   }
 
@@ -13,7 +13,7 @@ import Testing
   ///
   /// Seed 2: a leader whose appends to a follower were as many as may be under way, so that no append could tell the
   /// follower of a commit, sent rounds without end at one instant.
-  @Test(arguments: [(14, false), (2, true)])
+  @Test(.slowInDebugBuilds, arguments: [(14, false), (2, true)])
   func aSeedThatHasFailedOncePasses(seed: Int, hasEventFaults: Bool) {
     expectEqual(RaftCampaign(seed: seed, hasEventFaults: hasEventFaults).run(), nil)
   }

@@ -8,6 +8,15 @@ extension Trait where Self == ConditionTrait {
   package static var long: Self {
     .enabled(if: environment["EDDY_LONG_TESTS"] != nil, "long tests need make test-long or EDDY_LONG_TESTS=1")
   }
+
+  /// For a test of the daemon that is short only if the daemon is optimized, as in `make test`.
+  package static var slowInDebugBuilds: Self {
+    #if DEBUG
+      long
+    #else
+      .enabled(if: true)
+    #endif
+  }
 }
 
 /// The directory of the optimized programs, which `make test-long` sets.

@@ -94,7 +94,7 @@ import Testing
 
   /// Each of two nodes stood in for the root that both had lost, and neither heard of the other: their values met
   /// only after the partition.
-  @Test(arguments: 1...8 as ClosedRange<UInt64>)
+  @Test(.slowInDebugBuilds, arguments: 1...8 as ClosedRange<UInt64>)
   func partOfALineWithoutItsRootSpreadsValues(seed: UInt64) throws {
     let cluster = Simulation(nodes: 9, seed: seed) { Broadcast(.init(topology: .given)) }
     let line = (0..<9).map { node in
@@ -142,7 +142,7 @@ import Testing
     }
   }
 
-  @Test func rootOfALargeClusterCarriesASmallPartOfIt() throws {
+  @Test(.slowInDebugBuilds) func rootOfALargeClusterCarriesASmallPartOfIt() throws {
     let cluster = cluster(100)
     for value in 0..<100 {
       cluster.post("n\(value)", "broadcast", ["message": .integer(value)])

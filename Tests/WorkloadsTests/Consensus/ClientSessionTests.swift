@@ -23,7 +23,7 @@ import Testing
       cluster.request("n2", "txn", ["txn": [["r", 1, .null]]])["txn"], [["r", 1, [5, 5, 5, 5]]])
   }
 
-  @Test func `the oldest sessions expire, in the same order after a snapshot`() throws {
+  @Test(.slowInDebugBuilds) func `the oldest sessions expire, in the same order after a snapshot`() throws {
     func write(_ clients: Range<Int>, to state: inout ReplicatedState<KeyValueMachine>) throws {
       for client in clients {
         _ = try state.execute(

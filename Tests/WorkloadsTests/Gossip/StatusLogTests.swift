@@ -33,7 +33,7 @@ import Testing
     }
   }
 
-  @Test func `a node has not caught up before its hub has`() throws {
+  @Test(.slowInDebugBuilds) func `a node has not caught up before its hub has`() throws {
     let subject: Subject = "broadcast"
     let cluster = try subject.cluster()
     for number in 0..<4 { try subject.add(number, value: longValue(number, length: 100_000), at: 1, cluster) }

@@ -70,7 +70,7 @@ import Testing
   }
 
   /// Every state that another node shows has both writes of a transaction, or neither.
-  @Test(arguments: [UInt64(1), 2, 3])
+  @Test(.slowInDebugBuilds, arguments: [UInt64(1), 2, 3])
   func noHalfOfATransactionIsEverSeen(seed: UInt64) throws {
     let cluster = cluster(3, seed: seed, latency: Latency(mean: 50, distribution: .exponential))
     cluster.loss = 0.2
