@@ -45,7 +45,8 @@ class Schedule(NamedTuple):
         seeds = range(first_seed, first_seed + count)
         with tempfile.TemporaryDirectory() as store:
             path = Path(store, "findings.jsonl")
-            flags = ["--seeds", f"{seeds[0]}..{seeds[-1]}", "--jobs", "1", "--no-reruns", "--store", store, "--findings", str(path)]
+            flags = ["--seeds", f"{seeds[0]}..{seeds[-1]}", "--jobs", "1", "--no-reruns", "--store", store]
+            flags += ["--findings", str(path)]
             command = [*self.command, *flags, "--bin", program, "--", *arguments]
             result = subprocess.run(command, capture_output=True, text=True)
             lines = [json.loads(line) for line in path.read_text().splitlines()] if path.exists() else []
