@@ -10,7 +10,7 @@ import Testing
     + [
       "Workbench/Run", "Workbench/SimulatedRuns", "Workbench/Sweeps", "Workbench/ProcessCluster",
       "Reporting/Diagnosis", "Checking/RaftLab", "Checking/Checkers/Challenges", "Workbench/Engine/OneSeed",
-      "Workbench/Engine/Sweep",
+      "Workbench/Engine/ManySeeds",
     ].map { "Tester/Sources/\($0)" }
   /// Usage errors, and what concerns only Compose tests, built-in nodes, `--budget` or `eddy replay`.
   private static let exempt: [String] = [

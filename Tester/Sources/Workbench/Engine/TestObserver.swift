@@ -28,8 +28,10 @@ package protocol TestObserver: AnyObject {
 }
 
 extension TestObserver {
+  /// For standard output.
   package func report(_ line: String) { handle(.result(line)) }
   package func report(_ diagnostic: Diagnostic) { report(diagnostic.line) }
+  /// For standard error.
   package func print(_ line: String) { handle(.message(line)) }
   package func print(_ diagnostic: Diagnostic) { print(diagnostic.line) }
   package func show(_ status: String) { handle(.status(status)) }

@@ -37,7 +37,7 @@ struct SeedBatch {
 
   /// Runs seeds one after the other, and prints each finding at once.
   ///
-  /// A fork runs them. If a seed ends it, another fork goes on behind that seed.
+  /// Built-in nodes run in a further fork, because they can trap. Another fork then goes on after that seed.
   func run(_ seeds: ClosedRange<UInt64>) throws -> TestVerdict {
     let trapGuard: TrapGuard = test.runner.trapGuard
     var (next, verdict) = (seeds.lowerBound, TestVerdict.valid)
@@ -45,9 +45,9 @@ struct SeedBatch {
       // The fork may end before it has begun a run.
       trapGuard.seed = next
       var fails = true
-      switch try test.runner.inFork({ try sweep(next...seeds.upperBound).exitCode }) {
-      // Programs cannot crash this process, so they run without a further fork.
-      case nil: return try sweep(next...seeds.upperBound) == .valid ? verdict : .invalid
+      switch try test.runner.inFork({ try runSeeds(next...seeds.upperBound).exitCode }) {
+      // The nodes are programs, which need no further fork.
+      case nil: return try runSeeds(next...seeds.upperBound) == .valid ? verdict : .invalid
       case .exited(let status): return status == 0 ? verdict : TestVerdict(.code(status))
       case .trapped(let trap):
         fails = try report(on: test.run(test.planner.plan(seed: trapGuard.seed), RunSettings(trap: trap)))
@@ -64,7 +64,7 @@ struct SeedBatch {
     }
   }
 
-  private func sweep(_ seeds: ClosedRange<UInt64>) throws -> TestVerdict {
+  private func runSeeds(_ seeds: ClosedRange<UInt64>) throws -> TestVerdict {
     var verdict = TestVerdict.valid
     for seed in seeds {
       test.runner.trapGuard.seed = seed

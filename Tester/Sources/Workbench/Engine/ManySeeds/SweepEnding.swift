@@ -18,7 +18,7 @@ final class SweepEnding {
   private let warnings: [Diagnostic]
   private let printer: FindingPrinter
   private let session: SimulationSession
-  private var page: SweepReportFile
+  private var reportFile: SweepReportFile
   /// The seed whose run has been shown. The last lines leave out its failures.
   private var shownSeed: UInt64?
 
@@ -29,8 +29,8 @@ final class SweepEnding {
     precondition(session.isSweep, "only the sweep reports a verdict")
     (self.sweep, self.part, self.whole) = (sweep, part, whole)
     (self.warnings, self.printer, self.session) = (warnings, printer, session)
-    page = SweepReportFile(store: session.request.store, seeds: part.bounds, summary: sweep.summary)
-    for (seed, run) in sweep.keptRuns { page.link(seed, to: run.directory) }
+    reportFile = SweepReportFile(store: session.request.store, seeds: part.bounds, summary: sweep.summary)
+    for (seed, run) in sweep.keptRuns { reportFile.link(seed, to: run.directory) }
   }
 
   private var request: TestRequest { session.request }
@@ -43,7 +43,7 @@ final class SweepEnding {
     let first: UInt64? = isStopped || conclusion.verdict == .valid ? nil : sweep.first
     // A suite's replay must find the files that its baseline has found.
     let waitsForReplay: Bool = first != nil && request.project.suite != nil && session.isStoreMounted
-    var written: ReportOutcome? = waitsForReplay ? nil : page.write(conclusion.report)
+    var written: ReportOutcome? = waitsForReplay ? nil : reportFile.write(conclusion.report)
     showRemarks(of: conclusion, replayed: first)
 
     // An error of a replay waits until the verdict has been reported.
@@ -51,7 +51,7 @@ final class SweepEnding {
     if let first {
       replayed = Result { try replayFailures(first: first, of: conclusion) }
       conclusion = makeConclusion()
-      written = page.write(conclusion.report)
+      written = reportFile.write(conclusion.report)
       request.reports.replaceable.write([conclusion.table], observer)
     } else if isStopped {
       showStop()
@@ -59,12 +59,12 @@ final class SweepEnding {
       observer.report(note)
     }
 
-    let directory: String? = first.flatMap { page.directories[$0] }
-    // A sweep that ends at its first failure has nothing to add to the page of that run.
+    let directory: String? = first.flatMap { reportFile.directories[$0] }
+    // A sweep that ends at its first failure has nothing to add to the report of that run.
     if let directory, conclusion.verdict == .invalid, request.sweep.endsAtFailure || part.count == 1 {
       written = .written("\(directory)/index.html")
     }
-    showResult(conclusion, page: written?.announce(in: request.store))
+    showResult(conclusion, reportLine: written?.announce(in: request.store))
     let verdict: TestVerdict = verdict(of: conclusion.verdict, replayed: try replayed.get())
     return TestResult(verdict, findings: sweep.allFindings, directory: directory)
   }
@@ -96,7 +96,7 @@ final class SweepEnding {
 
   /// Returns the verdict of the first seed's replay; nil if there is no time for it.
   private func replayFailures(first: UInt64, of conclusion: SweepConclusion) throws -> TestVerdict? {
-    let replays = FailureReplays(sweep: sweep, session: session) { self.page.link($0, to: $1) }
+    let replays = FailureReplays(sweep: sweep, session: session) { self.reportFile.link($0, to: $1) }
     guard replays.hasTimeToReplay(first) else { return nil }
     // The evidence above may be that of a seed that has failed earlier in the same way.
     let isAnnounced: Bool = session.showsBriefly && printer.hasShown(first)
@@ -144,12 +144,12 @@ final class SweepEnding {
   }
 
   /// Reports the last lines. Scripts expect those of a valid sweep to begin with its counts and its verdict.
-  private func showResult(_ conclusion: SweepConclusion, page: String?) {
+  private func showResult(_ conclusion: SweepConclusion, reportLine: String?) {
     let report: SweepReport = conclusion.report
     let failures: [String] = report.failureLines(besides: shownSeed, rest: "the sweep report")
     let details: [String] =
       (failures.last == "" ? [""] : []) + failures + report.blindSpots(isVerbose: request.logs.verbose)
-      + [page].compactMap(\.self)
+      + [reportLine].compactMap(\.self)
     // A challenge that is not solved says so itself, unless its run has no results.
     let isSilent: Bool = request.challenge != nil && conclusion.verdict == .invalid && !sweep.beginsWithAbort
     let verdict: [String] = [sweep.summary] + (isSilent ? [] : report.verdictLines)

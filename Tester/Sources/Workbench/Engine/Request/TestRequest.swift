@@ -84,7 +84,7 @@ extension TestRequest {
 
   var workload: String? { texts[PlanOption.workload.name] }
   var withholdsDisks: Bool { has(.noDisk) }
-  /// Whether the seed determines what the options do not.
+  /// Whether the seed determines what the options do not, as with `--swarm` and `--search`.
   var isDrawn: Bool { swarmMode == .swarm || swarmMode == .search }
   /// `--suite` is a sweep unless `--seed` selects one run.
   package var isSweep: Bool { sweep.seeds != nil || (project.suite != nil && !has(.seed)) }
