@@ -8,7 +8,7 @@ public struct DiskConditions: Sendable, Equatable {
   public var syncsFail = false
   /// Whether only what POSIX promises is durable, and not what ext4 adds: `--disk-faults strict`.
   public var isStrict = false
-  /// Whether the run has the fault `power-loss`, so that a kill is never a loss of power.
+  /// Whether the run has the fault `power-loss`, so that a kill is never a power loss.
   package var areKillsHarmless = false
   package var keptWrites: [KeptWrites] = []
 
@@ -16,7 +16,7 @@ public struct DiskConditions: Sendable, Equatable {
   package static let slowness = (probability: 0.1, factor: 10)
   package static let longestFullness = Duration.seconds(2)
 
-  /// Whether a kill is a loss of power.
+  /// Whether a kill is a power loss.
   package var killsLosePower: Bool { !areKillsHarmless && (faults.contains(.lose) || faults.contains(.tear)) }
 
   /// Disks, by default fast and without faults.
@@ -59,7 +59,7 @@ extension DiskConditions {
 /// A fault of a simulated disk.
 ///
 /// Without ``lose`` and ``tear`` a kill loses nothing that was handed to the disk, as when a process ends and its
-/// kernel does not. Neither does it in a run with the fault `power-loss`: there they say what a loss of power does.
+/// kernel does not. Neither does it in a run with the fault `power-loss`: there they say what a power loss does.
 public enum DiskFault: String, Sendable, CaseIterable {
   /// A kill loses what was not synced.
   case lose
