@@ -33,7 +33,7 @@ import Testing
   @Test func `the flush timer sends what has arrived meanwhile as one batch`() throws {
     let (first, second, delay) = try batches(of: start(["--retransmit", "10000"], values: 7..<10))
     expectContains(first, ",0,7]")
-    expectContains(second, ",1,8,9]")
+    expectContains(second, "8,9]")
     expectAtLeast(delay, 200)
   }
 

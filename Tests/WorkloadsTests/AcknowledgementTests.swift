@@ -54,7 +54,7 @@ import Testing
   func whatHasOnlyBeenSentIsNotAcknowledged(workload: SetWorkload) throws {
     let node = ScriptedNode(workload.make())
     let request = node.receive(workload.add, [workload.field: 1])
-    let incarnation = try require(node.take("gossip")).integer("incarnation")
+    let incarnation = try require(node.take("gossip")).integer("from")
     let peer = ScriptedPeer("n1", incarnation: 5)
     peer.say(["has": []], to: node)
     peer.say(["has": [1, 5, 9, 0, JSONValue(incarnation - 1), 9]], to: node)

@@ -37,7 +37,7 @@ import Testing
     "unique-ids": [#""type":"degenerate""#],
     "broadcast": [
       #""type":"broadcast""#, #""type":"topology""#, #""type":"topology","topology":[]"#,
-      #""type":"gossip","incarnation":1"#,
+      #""type":"gossip","from":1"#,
     ],
     "g-set": [#""type":"add""#],
     "g-counter": [

@@ -79,7 +79,7 @@ import Testing
     expectEqual(cluster.messages(ofType: "gossip").count, before)
   }
 
-  @Test func componentWithoutTheRootSpreadsValuesWithinASecond() throws {
+  @Test func componentWithoutTheRootSpreadsValues() throws {
     let cluster = cluster(7)
     for value in 0..<40 {  // Under load, so that a missing round is noticed.
       cluster.post(cluster.nodes[value % 7], "broadcast", ["message": .integer(value)])
@@ -87,13 +87,11 @@ import Testing
     }
     cluster.partition([[0, 1, 2]])
     try cluster.request("n5", "broadcast", ["message": "cut off"])
-    cluster.advance(by: .seconds(1))
+    cluster.advance(by: .milliseconds(2500))
     for node in 3...6 { try expectContains(read(cluster, node), "cut off") }
     try expectLacks(read(cluster, 0), "cut off")
   }
 
-  /// Each of two nodes stood in for the root that both had lost, and neither heard of the other: their values met
-  /// only after the partition.
   @Test(.slowInDebugBuilds, arguments: 1...8 as ClosedRange<UInt64>)
   func partOfALineWithoutItsRootSpreadsValues(seed: UInt64) throws {
     let cluster = Simulation(nodes: 9, seed: seed) { Broadcast(.init(topology: .given)) }
@@ -108,14 +106,14 @@ import Testing
       cluster.post(cluster.nodes[value % 9], "broadcast", ["message": .integer(value)])
       cluster.advance(by: .milliseconds(30))
     }
-    cluster.advance(by: .seconds(2))
+    cluster.advance(by: .milliseconds(2500))
     for part in [[0, 2], [1, 3, 4, 5, 6, 7, 8]] {
       let values = Set((0..<200).filter { part.contains($0 % 9) }.map { JSONValue.integer($0) })
       for node in part { try expectEqual(read(cluster, node), values, "n\(node)") }
     }
   }
 
-  @Test func everythingIsEverywhereASecondAndAWindowAfterHealing() throws {
+  @Test func everythingIsEverywhereSoonAfterHealing() throws {
     let cluster = cluster(7)
     try cluster.request("n5", "broadcast", ["message": "before"])
     cluster.advance(by: .seconds(1))
@@ -127,7 +125,7 @@ import Testing
       cluster.advance(by: .seconds(1))
     }
     cluster.heal()
-    cluster.advance(by: .milliseconds(1350))
+    cluster.advance(by: .milliseconds(2500))
     try expectEach(reads(cluster)) { $0 == ["before", 1, 4, 5] }
   }
 
@@ -254,7 +252,7 @@ import Testing
   }
 
   @Test(arguments: [Latency(mean: 200), Latency(mean: 200, distribution: .uniform)])
-  func theSecondNodeReplacesADeadHub(latency: Latency) throws {
+  func nodesSendToEachOtherWhileTheHubIsDeadAndThenReturnToTheStar(latency: Latency) throws {
     let cluster = Simulation(nodes: 4, seed: 2, latency: latency) { Broadcast() }
     var value = 0
     func publish(for duration: Duration) {
@@ -268,9 +266,15 @@ import Testing
     publish(for: .seconds(3))
     cluster.kill(0)
     publish(for: .seconds(6))
-    let before = cluster.messages(ofType: "gossip").count
-    publish(for: .seconds(3))
-    let rounds = cluster.messages(ofType: "gossip").dropFirst(before).filter { $0.contains("round") }
-    expectEqual(Set(rounds.map(\.source)), ["n1"])
+    let direct = cluster.traffic { publish(for: .seconds(10)) }.filter { $0.destination != "n0" }
+    // Each of the six directions has at most a question and an answer per second, and few repairs.
+    expectContains(20...130, direct.count)
+    cluster.advance(by: .seconds(4))
+    for node in 1..<4 {
+      try expectEqual(cluster.request("n\(node)", "read")["messages"]?.listed.count, value)
+    }
+    cluster.restart(0)
+    publish(for: .seconds(5))
+    expectEach(cluster.traffic { publish(for: .seconds(3)) }) { [$0.source, $0.destination].contains("n0") }
   }
 }

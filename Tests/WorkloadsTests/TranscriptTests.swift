@@ -31,15 +31,15 @@ import Testing
     try check(cluster, "a-round-of-gossip")
   }
 
-  /// The root is cut off; another takes over, and gives back when the network heals.
+  /// The root is cut off; the others send to each other until the network heals.
   @Test func aRootIsCutOff() throws {
     let cluster = Simulation(nodes: 4, seed: 1) { Broadcast() }
     broadcast(cluster, "n2", "before")
     cluster.advance(by: .seconds(2))
     cluster.partition([[0]])
-    broadcast(cluster, "n2", "without the relay")
+    broadcast(cluster, "n2", "without the hub")
     cluster.advance(by: .seconds(2))
-    broadcast(cluster, "n3", "below the new one")
+    broadcast(cluster, "n3", "still without")
     cluster.advance(by: .seconds(2))
     cluster.heal()
     cluster.advance(by: .seconds(4))

@@ -2,142 +2,100 @@ import EddyNode
 import EddyTiming
 
 extension Gossip {
-  /// The bytes of entries in a message that will probably be lost.
-  private static let probeRoom = 700
+  /// The bytes of entries that are cheaper to send again than to ask about.
+  private static let few: Int = 2 << 10
+  private static let longestPush: Int = 16 << 10
 
-  /// Sends the rounds, batches and replies that are due. With `--ack replicated`, it asks one link, the witness, to confirm.
-  func sendDue(on node: Node) {
-    let awaitsReplication: Bool =
-      replicas.map { $0.confirmed[local.origin] < log.versions[local.origin] } ?? false
-    let witness: Peer? = awaitsReplication ? delegation.quickestLink(at: node.now) : nil
-    for (peer, flags) in schedule.takeDue(delegation, log, stalls, senders, at: node.now) {
-      let asks = peer === witness && peer.lacks(log) && (options.replicatesAtOnce || flags.contains(.round))
-      send(asks ? flags.union(.ask) : flags, to: peer, on: node)
+  /// Sends a peer the entries that it has not been sent. Of a backlog it gets a slice, and the rest after its answer.
+  func sendEntries(to peer: Peer, asks: Bool = false, isRound: Bool = false, on node: Node) {
+    guard peer.isReady else { return sendFew(to: peer, asks: !peer.isAsked, on: node) }
+    if let long = peer.longMessage, !peer.sent.covers(long.reach) {
+      // The parts of several attempts add up. Otherwise hundreds of parts would never cross a link that loses some.
+      write(long.lines, to: peer, on: node)
+      peer.sent.merge(long.reach)
+      send([], to: peer, asks: true, on: node)
+      peer.awaited = peer.lastSent
+      return
     }
-    // Clients wait for the answer. Entries that arrive meanwhile share the next message.
-    if options.replicatesAtOnce, let witness, witness.questions == nil, witness.lacks(log) {
-      send(.ask, to: witness, on: node)
+    let offer: VersionVector = peer.offer(of: log)
+    var slice: GossipLog.Slice = log.slice(beyond: peer.sent, upTo: offer, room: peer.room, from: origin)
+    // The peer skips superseded entries only if it gets everything.
+    if !slice.isComplete, slice.runs.contains(where: \.isSuperseded) {
+      slice = log.slice(beyond: peer.sent, upTo: offer)
+    }
+    // A long round trip may be a queue, which further messages would lengthen.
+    let waits: Bool = !slice.isComplete || peer.retransmit.roundTrip.smoothed ?? .zero > .seconds(1)
+    // An answer shows a loss sooner than the next round or batch, if the link is fast or idle. Late entries need that too.
+    let isIdle: Bool = !peer.wasHeard(after: node.now - options.window - .seconds(1))
+    let isUrgent: Bool = isStopping || peer.isLink && (peer.retransmit.isFast || isIdle || peer.isBehind)
+    let needsAnswer: Bool = !slice.runs.isEmpty && (waits || isUrgent)
+    (peer.sent, peer.isBehind) = (slice.reach, !slice.isComplete)
+    send(slice.runs, to: peer, asks: asks || needsAnswer, isRound: isRound, on: node)
+    if waits, needsAnswer { peer.awaited = peer.lastSent }
+  }
+
+  /// Asks a peer for an answer. One that is cut off, and has answered lately, gets its entries with the question.
+  func ask(_ peer: Peer, on node: Node) {
+    let isInTouch: Bool = !peer.isLink && !peer.isAsked && peer.wasHeard(after: node.now - .seconds(3))
+    if isInTouch {
+      sendEntries(to: peer, asks: true, on: node)
+    } else {
+      sendFew(to: peer, asks: true, on: node)
     }
   }
 
-  /// Sends a peer this node's state, and as many of the entries that it has not been sent as rule 6 allows.
-  func send(_ flags: GossipMessage.Flags, to peer: Peer, on node: Node) {
-    let isProbe: Bool = !peer.isUsable && peer.heard != node.now && peer.outflow.window == nil
-    if isProbe, !prepareProbe(of: peer) { return send(state(flags, for: peer, on: node), to: peer, on: node) }
-    var (isLast, unasked): (Bool, Int) = (false, 0)
-    while !isLast {
-      var message: GossipMessage = state(flags, for: peer, on: node)
-      unasked += addEntries(to: &message, for: peer)
-      isLast = !peer.outflow.isBehind || !peer.lacks(log)
-      if !isLast { message.flags.subtract([.ask, .missing, .round]) }
-      // A backlog goes on when the peer answers.
-      let asks: Bool = isLast ? unasked > 0 || peer.outflow.offer == message.stamp : unasked >= Outflow.few
-      if message.isBacklog, asks {
-        message.flags.insert(.ask)
-        unasked = 0
-      }
-      send(message, to: peer, on: node)
-    }
+  /// Sends the unconfirmed entries if they are few. Many may be waiting in a queue, or the peer may have got them from others.
+  private func sendFew(to peer: Peer, asks: Bool, on node: Node) {
+    let slice: GossipLog.Slice = log.slice(beyond: peer.has, upTo: peer.offer(of: log), room: Self.few)
+    let areFew: Bool = slice.isComplete && slice.bytes <= Self.few
+    if areFew { peer.sent = slice.reach }
+    peer.isBehind = peer.lacks(log)
+    send(areFew ? slice.runs : [], to: peer, asks: asks, on: node)
   }
 
-  /// Returns whether a peer that may be unreachable lacks so little that a probe can carry it.
-  private func prepareProbe(of peer: Peer) -> Bool {
-    func lacks(atMost bytes: Int) -> Bool {
-      log.length(of: peer.outflow.unsent(in: log), within: bytes) != nil
-    }
-    peer.outflow.withdrawOffer()
-    guard !peer.outflow.isInTransfer else { return false }
-    if lacks(atMost: Self.probeRoom) { return true }
-    guard peer.health != .silent else { return false }
-    // Others have probably sent a new link the old entries. If not, it answers with `missing`.
-    peer.outflow.presume(retransmission.oldEntries)
-    return lacks(atMost: Outflow.few)
-  }
-
-  /// A message without entries.
-  func state(_ flags: GossipMessage.Flags, for peer: Peer, on node: Node) -> GossipMessage {
-    // A stopping node may get no second attempt if the peer has restarted.
-    let isAbridged: Bool = peer.isIntroduced(to: log) && handOver == nil
+  /// Sends one message with this node's status.
+  func send(_ runs: [GossipLog.Run], to peer: Peer, asks: Bool = false, isRound: Bool = false, on node: Node)
+  {
+    let stamp = Instant(microseconds: max(node.now.microseconds, peer.lastSent.microseconds + 1))
     var message = GossipMessage(
-      incarnation: local.incarnation, stamp: peer.nextStamp(at: node.now),
-      vector: isAbridged ? VectorListing(countsOf: log) : VectorListing(of: log), flags: flags)
-    message.cluster = isAbridged ? nil : membership.hash
-    message.echo = peer.echo(at: node.now)
-    message.unreached = delegation.unreached
-    message.nextRound = schedule.announcement(to: peer, delegation, at: node.now)
-    message.skipped = RangeListing(senders.ranges(skippedBy: peer, log), of: log)
-    if Watch.isPending(toward: peer, delegation, log) { message.flags.insert(.pending) }
-    if !peer.place.isSenior, status.isBehind(delegation, log, senders, except: peer) {
-      message.flags.insert(.behind)
+      incarnation: incarnation, stamp: stamp, status: status(toward: peer), runs: runs)
+    (message.asks, message.isRound, message.since) = (asks, isRound, peer.lastEchoed?.stamp)
+    message.echo = peer.latest.map { (peer.incarnation ?? 0, $0.stamp, node.now - $0.arrival) }
+    if peer.isLink, peer !== star.parent { message.nextFlush = schedule.nextFlush(star.parent, at: node.now) }
+
+    var body = JSONWriter()
+    let known: VersionVector = peer.lastEchoed?.status.has ?? VersionVector()
+    message.write(to: &body, log) { message.status.has[$0] > min(known[$0], peer.has[$0]) }
+    if message.since == nil {
+      body.field("cluster", membership.hash)
+      // A restarted node gets neither from its clients.
+      if let workload { body.field("workload", workload) }
+      if let tree = star.givenTree { body.field("tree", tree.parents.map { $0 ?? -1 }) }
     }
-    if handOver != nil { message.flags.insert(.leaving) }
-    if peer.isUrgent, peer === delegation.hub || peer.isDelegate && peer.place.isDescendant {
-      message.flags.insert(.urgent)
-    }
-    // A restarted node gets neither from its clients.
-    if !peer.isIntroduced(to: log) {
-      (message.workload, message.tree) = (workload, delegation.isTreeGiven ? delegation.tree : nil)
-    }
-    return message
+    let lines: [[UInt8]] = Parts.lines(of: body.bytes, id: stamp.microseconds, from: incarnation, budget)
+    peer.noteSent(message, as: lines)
+    write(lines, to: peer, on: node)
   }
 
-  /// Returns their bytes.
-  private func addEntries(to message: inout GossipMessage, for peer: Peer) -> Int {
-    let wasInTransfer: Bool = peer.outflow.isInTransfer
-    message.snapshot = peer.outflow.snapshot.map(VectorListing.numbers)
-    let room: Int = parts.entryRoom(beside: message.lengthOfState)
-    let (runs, bytes) = peer.outflow.take(from: log, room: room, stamp: message.stamp)
-    message.entries = runs
-    message.isBacklog = wasInTransfer || peer.outflow.isBehind
-    return bytes
+  /// With `--direct`, sends the new entry straight to all peers. They do not answer, because rounds repair a loss.
+  func push(on node: Node) {
+    var known: VersionVector = log.versions.filter { $0 != origin }
+    known.raise(origin, to: pushedCount)
+    pushedCount = log.versions[origin]
+    var body = JSONWriter()
+    body.field("from", incarnation)
+    body.field("push", true)
+    log.slice(beyond: known).runs.write(to: &body)
+    guard body.count <= Self.longestPush, Parts.fits(body.bytes, budget) else { return }
+    for peer in star.peers { write([body.bytes], to: peer, on: node) }
   }
 
-  func send(_ message: GossipMessage, to peer: Peer, on node: Node) {
-    peer.noteSent(message, of: log)
-    guard replicas != nil, handOver == nil, let journal, !journal.isDurable(log) else {
-      return write(message, to: peer, on: node)
+  private func write(_ lines: [[UInt8]], to peer: Peer, on node: Node) {
+    func write(on node: Node) {
+      for line in lines { node.send(to: node.cluster[peer.index], type: "gossip") { $0.encoded(line[...]) } }
     }
-    // The peer acknowledges values on the strength of this vector, so it must be on the disk first.
-    guard !journal.isFull else { return }
-    journal.hold({ [unowned self] in write(message, to: peer, on: $0) }, to: nil, for: log, on: node)
-  }
-
-  /// Sends a new entry straight to all peers. They do not answer, because rounds repair a loss.
-  func push(_ entry: RawJSON, number: Int, on node: Node) {
-    let origin = log.origins[local.origin]
-    var runs = [GossipLog.Run(origin: origin, first: number, count: 1, values: [entry])]
-    // Roll calls are not pushed, and must not leave a gap.
-    let skipped = number - local.pushedCount
-    if skipped > 0 { runs.append(.init(origin: origin, first: local.pushedCount, count: skipped)) }
-    local.pushedCount = number + 1
-    guard entry.bytes.count <= Outflow.unasked else { return }
-    // A push would only pass the window of a peer that gets a backlog.
-    for peer in delegation.ranked where peer.outflow.window == nil || !peer.outflow.isBehind {
-      write(runs, to: peer, on: node) { $0.field("push", true) }
-    }
-  }
-
-  private func write(_ message: GossipMessage, to peer: Peer, on node: Node) {
-    // A stopping node has no time to repeat lost parts.
-    let isLong: Bool =
-      handOver == nil && message.entries.contains { $0.values.contains { $0.bytes.count > Parts.longEntry } }
-    write(message.entries, hasLongEntry: isLong, to: peer, on: node, message.writeState)
-  }
-
-  /// Sends entries and further fields, in parts if they have a long entry or do not fit into a line.
-  private func write(
-    _ entries: [GossipLog.Run], hasLongEntry: Bool = false, to peer: Peer, on node: Node,
-    _ fields: (inout JSONWriter) -> Void
-  ) {
-    var writer = JSONWriter()
-    fields(&writer)
-    entries.write(to: &writer)
-    let name: String = node.cluster[peer.index]
-    guard hasLongEntry || !parts.fits(writer.bytes) else {
-      return node.send(to: name, type: GossipMessage.type) { $0.encoded(writer.bytes[...]) }
-    }
-    for part in parts.cut(entries, fields, hasLongEntry: hasLongEntry) {
-      node.send(to: name, type: GossipMessage.type, part.write)
-    }
+    guard replicas != nil, !isStopping, let journal, !journal.isDurable(log) else { return write(on: node) }
+    // With `--ack replicated`, the peer acknowledges values on the strength of this node's vector. So that must be on the disk.
+    if !journal.isFull { journal.hold(write, to: nil, for: log, on: node) }
   }
 }

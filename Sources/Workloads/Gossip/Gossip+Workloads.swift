@@ -4,51 +4,53 @@ import EddyTiming
 /// What workloads need besides publishing and receiving.
 extension Gossip {
   /// Throws a definite error that names the limit if an entry is too long, or nests too deep, for a message between nodes.
-  /// Call it before ``publish(_:on:)`` with what a client gives.
-  ///
-  /// - Parameters:
-  ///   - entry: The entry.
-  ///   - subject: What the error calls it, such as `the field "message"`.
+  /// Call it before ``publish(_:on:)`` with what a client gives. The subject is a name for it, such as `the field "message"`.
   public func checkLength(of entry: RawJSON, called subject: @autoclosure () -> String) throws(RPCError) {
     // Lines that hardly hold an envelope still carry short values, in parts.
-    let budget = parts.budget
-    let limit = max(budget.longestValue, budget.room(beside: 0) / 8)
+    let limit: Int = max(budget.longestValue, budget.room(beside: 0) / 8)
     try Admission.checkLength(entry.bytes.count, of: subject(), limit: limit, in: budget)
     try Admission.checkNesting(of: entry, called: subject())
   }
 
   /// Notes that other entries known here supersede this one, so that it is no longer sent.
-  func forget(_ entry: EntryID, for successors: Successors = .anyOrigin) {
-    log.forget(entry, for: successors)
-  }
+  func forget(_ entry: EntryID) { log.forget(entry, isSuperseded: true) }
 
-  /// Whether every link that answers has finished its work.
-  var isSettled: Bool { delegation.links.allSatisfy { $0.health == .silent || !$0.hasWork(log) } }
+  var silentPeers: [Int] { star.contacts.filter(\.isSilent).map(\.index).sorted() }
+
+  /// Whether this node has nothing to send to the peers that answer, and waits for nothing from them.
+  var isSettled: Bool { star.contacts.allSatisfy { $0.isSilent || !$0.lacks(log) && !isWaiting(for: $0) } }
+
+  /// Whether a client waits until another node has one of this node's entries.
+  var awaitsReplication: Bool { replicas.map { $0.confirmed[origin] < log.versions[origin] } ?? false }
+
+  /// Whether a peer that is running, as far as this node knows, has an entry.
+  func isReplicated(_ entry: EntryID) -> Bool {
+    star.contacts.contains { !$0.isSilent && !$0.status.isLeaving && $0.has.includes(entry) }
+  }
 
   /// Makes a process that has published nothing contact the cluster. Call it after a client's request: the process may have
   /// been restarted, and the request shows that the other nodes have started.
   func announce(on node: Node) {
-    if log.versions[local.origin] == 0 { callRoll(on: node) }
+    if log.versions[origin] == 0 { callRoll(on: node) }
   }
 
-  /// Publishes an empty entry. Spreading it makes all nodes compare their logs, and finds the unreachable ones.
+  /// Publishes an empty entry. Spreading it makes all nodes compare their logs, and finds the silent ones.
   func callRoll(on node: Node) {
-    guard node.cluster.count > 1 else { return }
-    log.forget(log.append(.null, origin: local.origin), for: .none)
+    guard !star.peers.isEmpty else { return }
+    log.forget(log.append(.null, origin: origin), isSuperseded: false)
     flush(on: node)
   }
 
   /// Calls the roll if gossip has stopped for a second.
   func callRollIfQuiet(on node: Node) {
-    let isActive = delegation.links.contains { $0.isUsable && node.now - ($0.heard ?? .zero) < .seconds(1) }
+    let isActive: Bool = star.contacts.contains { $0.wasHeard(after: node.now - .seconds(1)) }
     if !isActive, isSettled { callRoll(on: node) } else { announce(on: node) }
   }
 
-  /// Writes `parent`, the hub to which the node sends its batches. A node without one has the `role` of a root.
+  /// Writes `parent`, the node that gets this node's batches. The hub has none, and has the `role` of a root.
   func writeState(to state: inout JSONWriter, on node: Node) {
-    let role: StaticString = delegation.hub == nil ? "root" : "child"
-    state.field("role", role)
-    state.field("parent", delegation.hub.map { node.cluster[$0.index] })
+    state.field("role", star.parent == nil ? "root" : "child")
+    state.field("parent", star.parent.map { node.cluster[$0.index] })
   }
 }
 

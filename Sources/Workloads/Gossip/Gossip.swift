@@ -3,162 +3,170 @@ import EddyTiming
 
 /// Spreads each node's entries to all nodes that are connected to it, directly or through others, by two-way links.
 ///
-/// Without faults it works like `SimpleBroadcast`: the nodes form a star around a hub, a **flush timer** sends batches, and a
-/// **retransmit timer** repairs losses every 100 ms. Six rules keep entries spreading when nodes or links fail.
+/// Every message has the sender's version vector, as in Scuttlebutt (van Renesse et al., 2008). It confirms what the sender has
+/// received, and shows what it lacks (`Peer`). The rest is three ideas:
 ///
-/// # Reading order
-/// 1. `Log/GossipLog.swift` and `Log/VersionVector.swift`: what a node knows.
-/// 2. `Wire/GossipMessage.swift`: what it tells a peer.
-/// 3. This file, `Gossip+Sending.swift` and `Gossip+Receiving.swift`: what happens at each event.
-/// 4. `Rules`, in the order of the rules below, and `LinkTiming.swift` for their timeouts.
-/// 5. As needed: `Flow` for backlogs, `Log/GossipJournal.swift` for the disk, `Replicas.swift` for `--ack replicated`, and
-///    `HandOver.swift` for the graceful stop.
+/// 1. **A fixed star makes it cheap.** The *flush timer* sends each node's *batch* to the hub n0, and the hub's *round* to all
+///    nodes, once per window (`FlushSchedule`). Large clusters and given topologies use a deeper tree in the same way.
+/// 2. **The retransmit timer repairs losses.** Every 100 ms, it asks the peers whose answers are overdue, and repeats what
+///    they have not confirmed. A peer that still does not answer is *silent* (`RetransmitSchedule`).
+/// 3. **Asking directly makes it right.** The nodes behind a silent link are *cut off* (`Star`). A node sends to each of them
+///    itself, at most once a second, until both have the same entries. That covers a dead hub, partitions and detours.
+///    Nothing is elected: when the link answers again, the star is back.
 ///
-/// # Rules
-/// 1. **Compare** (`Peer`). Every message has the sender's version vector. Two nodes have work while their vectors differ. Each
-///    process publishes at least an empty entry, a *roll call*, so a restart is ordinary work.
-/// 2. **Delegate** (`Delegation`). A node owes its log to every peer. It leaves a peer to a node of lower rank that answers and
-///    does not list the peer as `unreached`. It serves the other peers, its *links*, itself. That gives a star around n0, a
-///    star around n1 without n0, and detours in any connected graph. Nothing is elected.
-/// 3. **Watch** (`Watch`). A node expects to hear from a delegate until that has its log and is no longer `pending`.
-/// 4. **Retransmit** (`Retransmission`). A node repeats unanswered messages, then marks the link as silent and probes it.
-/// 5. **Batch** (`FlushSchedule`). A hub sends one *round* per window. The others send their batches just in time for it.
-/// 6. **Slice** (`Outflow`, `Inflow`, `Senders`). A backlog travels once, in slices, as fast as the peer confirms them.
+/// Each process publishes at least one empty entry, a *roll call*. Spreading it makes all nodes compare their logs, so a
+/// restart needs no rule of its own. When all vectors are equal, nobody sends anything.
 ///
-/// Only this class sends, delivers entries and sets timers.
+/// Read `Log/GossipLog.swift` and `Wire/GossipMessage.swift` first, then this file with `Gossip+Sending.swift` and
+/// `Gossip+Receiving.swift`, and then the four types above. Only this class sends, delivers entries and sets timers.
 ///
-/// # Invariants
-/// `GossipInvariants` checks them in simulated runs.
-/// 1. A node knows a prefix of each origin's entries, and no more than the origin has published.
+/// `GossipInvariants` checks in simulated runs that:
+/// 1. A node knows no more of an origin's entries than the origin has published.
 /// 2. A peer's process has everything that it is recorded to have.
 /// 3. Another node has every entry that is reported as replicated.
-/// 4. If a node has no work left, each peer has had its entries or is silent.
-/// 5. No two processes have the same origin.
-///
-/// # Sources
-/// The vectors are those of Scuttlebutt (van Renesse et al., 2008). `pending` detects termination as in Chang's "Echo
-/// algorithms" (1982).
+/// 4. If a node waits for nothing, each peer has had its entries or is silent.
 public final class Gossip {
+  /// The delays of a node. Each trades messages for latency.
+  public struct Options: Sendable {
+    /// The minimum time between two rounds. An entry waits at most this long, in addition to the hops of the tree.
+    public var window: Duration
+    /// The interval of the retransmit timer, and the age at which a fast network repeats unconfirmed entries.
+    public var tick: Duration = .milliseconds(100)
+    /// Whether a node also sends its own entries to all others at once: one hop, at n − 1 messages per entry.
+    public var isDirect: Bool = false
+    /// Whether entries for whose replication a client waits leave before the next round or batch.
+    package var replicatesAtOnce: Bool = false
+
+    public init(window: Duration) { self.window = window }
+  }
+
+  /// When a new node calls the roll at the latest. Maelstrom ends a run in which a message goes to a node that has not started.
+  private static let startDelay: Duration = .seconds(2)
+  /// The peers that one tick asks at most, so that a fault in a large cluster does not flood the network.
+  private static let questionsPerTick: Int = 16
+
   let options: Options
   /// The name of the built-in workload; nil for any other.
   let workload: String?
   /// Runs once for every entry that becomes known here, including this node's own.
   let deliver: (Gossip, RawJSON, EntryID) -> Void
-  /// Nil without `--ack replicated`.
-  var replicas: Replicas?
 
   var log = GossipLog()
-  /// The log on the node's disk; nil if it is only in memory.
+  /// This process's origin in the log.
+  private(set) var origin: Int = 0
+  /// Nil without a disk.
   var journal: GossipJournal?
-  var deliveries = Deliveries()
-  var deliveryTimer: TimerID?
-  var local = LocalNode()
-  var membership = Membership()
-  var delegation: Delegation
-  let retransmission: Retransmission
+  /// Nil without `--ack replicated`.
+  var replicas: Replicas?
+  var star = Star()
   var schedule: FlushSchedule
-  var stalls: Stalls
-  var parts = Parts()
-  var senders = Senders()
-  var status = StatusLog()
-  /// Nil until the node stops.
-  var handOver: HandOver?
+  var statusLog = StatusLog()
+  var membership = Membership()
+  var budget = LineBudget()
+  /// The entries that the node had when it was stopped; nil while it runs.
+  var entriesAtStop: VersionVector?
+  /// The number after the last of its own entries that went straight to all peers.
+  var pushedCount: Int = 0
   private var flushTimer: (id: TimerID, due: Instant)?
 
-  /// - Parameters:
-  ///   - options: The window and the other options.
-  ///   - deliver: Called with each entry once, in an order that differs between nodes.
+  /// The random name of this process.
+  var incarnation: Int { log.origins[origin].incarnation }
+  var isStopping: Bool { entriesAtStop != nil }
+
+  /// `deliver` is called with each entry once, in an order that differs between nodes.
   public convenience init(_ options: Options, deliver: @escaping (RawJSON) -> Void) {
     self.init(options) { _, entry, _ in deliver(entry) }
   }
 
-  /// - Parameter deliver: Gets with each entry the ID that ``forget(_:for:)`` takes.
   init(_ options: Options, workload: String? = nil, deliver: @escaping (Gossip, RawJSON, EntryID) -> Void) {
-    self.workload = workload
-    self.options = options
-    self.deliver = deliver
-    schedule = FlushSchedule(options: options)
-    delegation = Delegation(.star(1), localIndex: 0, options: options)
-    retransmission = Retransmission(options: options)
-    stalls = Stalls(options, at: .zero)
+    (self.options, self.workload, self.deliver) = (options, workload, deliver)
+    schedule = FlushSchedule(window: options.window)
   }
 
   /// Takes this node's place in `tree`, by default ``SpanningTree/balanced(_:)``; call it when the node starts.
   public func start(on node: Node, tree: SpanningTree? = nil) {
-    let isRestart = node.isRestart || log.revision > 0
-    local = LocalNode(in: &log, on: node)
-    membership = Membership(node.cluster)
-    delegation = Delegation(tree ?? .balanced(node.cluster.count), localIndex: node.index, options: options)
-    stalls = Stalls(options, at: node.now)
-    parts = Parts(budget: LineBudget(node))
+    let isRestart: Bool = node.isRestart || log.revision > 0
+    // The name rests on no clock and no disk, because a reboot resets the one, and the other can be lost.
+    origin = log.index(of: Origin(node: node.index, incarnation: node.drawName(bits: 43)))
+    let fresh = RetransmitSchedule(options: options, clusterSize: node.cluster.count)
+    let peers: [Peer] = node.cluster.indices.filter { $0 != node.index }.map { Peer(index: $0, fresh) }
+    star.place(peers, in: tree ?? .balanced(node.cluster.count), around: node.index)
+    (membership, budget) = (Membership(node.cluster), LineBudget(node))
     node.every(options.tick) { [unowned self] in retransmit(on: $0) }
     guard !isRestart else { return announce(on: node) }
-    // Maelstrom ends a run in which a message goes to a node that has not started.
-    node.after(options.rejoinInterval) { [unowned self] in announce(on: $0) }
+    node.after(Self.startDelay) { [unowned self] in announce(on: $0) }
   }
 
   /// Changes the tree. All nodes must use the same one.
   public func take(_ tree: SpanningTree, on node: Node) {
-    precondition(tree.parents.count == delegation.peers.count, "a tree has all nodes of the cluster")
-    delegation.take(tree)
+    precondition(tree.parents.count == node.cluster.count, "a tree has all nodes of the cluster")
+    star.givenTree = tree
+    star.place(star.peers, in: tree, around: node.index)
     if log.revision > 0 { callRoll(on: node) }
   }
 
-  /// Appends an entry of this node's own and spreads it.
-  ///
-  /// An entry that ``checkLength(of:called:)`` refuses for its length spreads too, in several messages.
+  /// Appends an entry of this node's own and spreads it, in several messages if it is longer than a line.
   public func publish(_ entry: RawJSON, on node: Node) {
-    let id = log.append(entry, origin: local.origin)
-    if options.isDirect { push(entry, number: id.number, on: node) }
+    let id: EntryID = log.append(entry, origin: origin)
+    if options.isDirect { push(on: node) }
     deliver(self, entry, id)
     flush(on: node)
   }
 
-  // MARK: The two timers
-
-  /// Sends what is due by rule 5, and sets the flush timer for the rest. Every event ends here.
+  /// Sends the round and the batch if they are due, and otherwise sets the flush timer for them. Every event ends here.
   func flush(on node: Node) {
-    sendDue(on: node)
+    // With `--ack replicated`, one peer is asked to confirm this node's entries.
+    let witness: Peer? = awaitsReplication ? star.quickestContact(at: node.now) : nil
+    let children = star.children.lazy.filter(hasNews)
+    if schedule.takeRound(for: children, log, at: node.now) {
+      for child in children { sendEntries(to: child, asks: child === witness, isRound: true, on: node) }
+    }
+    let parent: Peer? = star.parent.flatMap { hasNews(for: $0) ? $0 : nil }
+    if schedule.takeBatch(for: parent, log, at: node.now), let parent { sendEntries(to: parent, on: node) }
+    // Clients wait for the answer. Entries that arrive meanwhile share the next message.
+    if options.replicatesAtOnce, let witness, !witness.isAsked, witness.lacks(log) {
+      sendEntries(to: witness, asks: true, on: node)
+    }
+
     guard schedule.deadline != flushTimer?.due else { return }
     if let flushTimer { node.cancel(flushTimer.id) }
-    flushTimer = schedule.deadline.map { due in
-      (node.after(due - node.now) { [unowned self] in flush(on: $0) }, due)
-    }
+    flushTimer = schedule.deadline.map { (node.after($0 - node.now) { [unowned self] in flush(on: $0) }, $0) }
   }
 
-  /// A tick of the retransmit timer, rule 4: gives up silent links, and asks again wherever an answer is overdue.
+  /// A tick of the retransmit timer: notices silent peers, and asks those whose answer or turn is due.
   private func retransmit(on node: Node) {
     journal?.store(log, on: node)
-    // After a stall, the answers may be waiting in the input.
-    guard stalls.noteTick(at: node.now) else { return }
-
-    let silenced = retransmission.markSilentLinks(delegation, at: node.now)
-    if !silenced.isEmpty {
-      reroute(on: node)
-      schedule.markUrgent(delegation.dependents(on: silenced), at: node.now)
-    }
-    var due = retransmission.takeDue(delegation, log, at: node.now)
-    due += handOver?.nextPeers(delegation) ?? []
-    for peer in due {
-      peer.outflow.retry(beyond: peer.has)
-      peer.lastRetry = node.now
-      // Before the first answer, the network may just be slow.
-      send(peer.isUsable && peer.timing.roundTrip == nil ? .ask : [.ask, .urgent], to: peer, on: node)
-    }
-    resumeBacklogs(on: node)
-    status.noteTick(delegation, log, senders, isDelivering: !deliveries.isEmpty, on: node)
+    for peer in star.contacts { peer.retransmit.noteTick(isWaiting: isWaiting(for: peer), at: node.now) }
+    reroute(at: node.now)
+    let due: [Peer] = star.contacts.filter { $0.isDue(at: node.now) }.sorted { $0.lastSent < $1.lastSent }
+    for peer in due.prefix(Self.questionsPerTick) { ask(peer, on: node) }
+    statusLog.noteTick(star, on: node)
     flush(on: node)
   }
 
-  /// Repeats lost slices, takes the entries whose gaps other peers have filled, and replaces silent senders.
-  private func resumeBacklogs(on node: Node) {
-    for peer in delegation.ranked {
-      if peer.noteTick(options, at: node.now), peer.lacks(log) { send(.ask, to: peer, on: node) }
-      if !peer.inflow.isEmpty { drainInflow(of: peer) }
-    }
-    deliverPortion(on: node)
-    senders.removeFinished(log)
-    for peer in senders.removeSilent(at: node.now) { schedule.reply(to: peer, with: []) }
-    parts.expire(at: node.now)
+  /// Finds the peers that are cut off. If they have changed, the links hear of it before the window ends.
+  func reroute(at now: Instant) {
+    if star.update(isStopping: isStopping) { schedule.hurry(at: now) }
+  }
+
+  func status(toward peer: Peer) -> GossipMessage.Status {
+    var status = GossipMessage.Status(has: peer.offer(of: log))
+    (status.isCatchingUp, status.isLeaving) = (statusLog.isCatchingUp, isStopping)
+    guard peer.isLink else { return status }
+    (status.isPending, status.unreached) = (star.isPending(toward: peer, log), star.unreached(toward: peer))
+    return status
+  }
+
+  /// Whether a link should get a round or a batch.
+  private func hasNews(for link: Peer) -> Bool {
+    log.revision > 0 && !link.isSilent && link.awaited == nil
+      && (link.lacks(log) || link.told != status(toward: link))
+  }
+
+  /// Whether this node needs a message from a contact. Entries that only wait for the flush timer are no reason.
+  func isWaiting(for peer: Peer) -> Bool {
+    let differs: Bool = peer.has != peer.sent || !log.versions.covers(peer.has)
+    let hasMore: Bool = peer.isLink ? peer.status.isPending || peer.isBehind : peer.lacks(log)
+    return differs || hasMore || isStopping && !peer.knowsOfStop
   }
 }

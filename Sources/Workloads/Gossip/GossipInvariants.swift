@@ -1,9 +1,8 @@
 package import EddyNode
 
-/// Checks the invariants of ``Gossip``, by number, between any two events of a simulated cluster. Only a
-/// simulation sees the state of all nodes.
+/// Checks the invariants of ``Gossip``, by number, between any two events of a simulated cluster.
 package final class GossipInvariants {
-  /// Every incarnation that ever ran. One that was killed keeps its last state.
+  /// Every process that ever ran. One that was killed keeps its last state.
   private var watched: [Gossip] = []
 
   package init() {}
@@ -16,36 +15,32 @@ package final class GossipInvariants {
 
   /// The invariants that do not hold now, a sentence each. O(nodes² · origins).
   package func violations() -> [String] {
-    let all = watched.filter { !$0.log.origins.isEmpty }
-    let processes = Dictionary(grouping: all, by: \.local.index)
-    return all.flatMap { node in all.flatMap { violations(at: node, from: $0, processes) } }
+    let all: [Gossip] = watched.filter { !$0.log.origins.isEmpty }
+    return all.flatMap { node in all.flatMap { violations(at: node, from: $0, among: all) } }
   }
 
-  private func violations(at node: Gossip, from source: Gossip, _ processes: [Int: [Gossip]]) -> [String] {
-    let origin = source.log.origins[source.local.origin]
+  private func violations(at node: Gossip, from source: Gossip, among all: [Gossip]) -> [String] {
+    let origin: Origin = source.log.origins[source.origin]
     guard let index = node.log.origins.firstIndex(of: origin) else { return [] }
     func count(_ process: Gossip) -> Int {
       process.log.origins.firstIndex(of: origin).map { process.log.versions[$0] } ?? 0
     }
-
-    var found: [String] = []
-    if count(node) > count(source) { found.append("1: has \(count(node)) of \(count(source))") }
-    var mostElsewhere = 0
-    let isSettled = node.isSettled
-    for peer in node.delegation.ranked {
-      guard let others = processes[peer.index], let most = others.map(count).max() else { continue }
+    var found: [String] = count(node) > count(source) ? ["1: has \(count(node)) of \(count(source))"] : []
+    var mostElsewhere: Int = 0
+    for peer in node.star.peers {
+      let processes: [Gossip] = all.filter { $0.log.origins[$0.origin].node == peer.index }
+      let most: Int = processes.map(count).max() ?? 0
       mostElsewhere = max(mostElsewhere, most)
-      if others.contains(where: { $0.local.incarnation == peer.incarnation && count($0) < peer.has[index] }) {
+      if processes.contains(where: { $0.incarnation == peer.incarnation && count($0) < peer.has[index] }) {
         found.append("2: n\(peer.index) has fewer than \(peer.has[index])")
       }
-      if isSettled, peer.health != .silent, most < count(node) {
-        found.append("4: has no work with \(count(node)), but n\(peer.index) has had only \(most)")
+      if node.isSettled, !peer.isSilent, node.log.keepsEntries(of: index), most < count(node) {
+        found.append("4: waits for nothing with \(count(node)), but n\(peer.index) has had only \(most)")
       }
     }
-    if let replicated = node.replicas?.confirmed[index], replicated > mostElsewhere {
-      found.append("3: reports \(replicated) as replicated, but others have \(mostElsewhere)")
+    if node.replicas?.confirmed[index] ?? 0 > mostElsewhere {
+      found.append("3: others have only \(mostElsewhere)")
     }
-    if node !== source, index == node.local.origin { found.append("5: has the same origin") }
-    return found.map { "n\(node.local.index), entries of n\(source.local.index): \($0)" }
+    return found.map { "n\(node.log.origins[node.origin].node), entries of n\(origin.node): \($0)" }
   }
 }

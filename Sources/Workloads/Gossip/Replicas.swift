@@ -11,9 +11,7 @@ final class Replicas {
 
   /// Notes new entries from a peer, even those of this node's earlier processes. The peer may be stopping, so what waits
   /// still needs a confirmation.
-  func noteReceived(_ new: EntryRange) {
-    if !new.numbers.isEmpty { confirmed.raise(new.origin, to: new.numbers.upperBound) }
-  }
+  func noteReceived(_ origin: Int, upTo count: Int) { confirmed.raise(origin, to: count) }
 
   func isWaiting(for entries: VersionVector) -> Bool { waiting.contains { entries.includes($0.entry) } }
 

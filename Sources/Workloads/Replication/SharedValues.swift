@@ -12,9 +12,9 @@ final class SharedValues {
   /// - Parameter type: The type of the message that acknowledges a value.
   init(_ options: Gossip.Options, workload: String, acknowledgement: Acknowledgement, type: StaticString) {
     acknowledgementType = type
-    // Clients may give the same value to two nodes. One entry is enough.
     gossip = Gossip(options, workload: workload) { [values] gossip, value, id in
-      guard values.insert(value) else { return gossip.forget(id) }
+      // Clients may give the same value to two nodes.
+      guard values.insert(value) else { return }
       guard let replicas = gossip.replicas else { return values.show(value) }
       values.entries[CanonicalJSON(value)] = id
       guard !replicas.confirmed.includes(id) else { return values.show(value) }
@@ -25,7 +25,7 @@ final class SharedValues {
 
   func start(on node: Node) {
     if node.cluster.count == 1 { gossip.replicas = nil }
-    gossip.start(on: node, storing: .set)
+    gossip.start(on: node, storing: "set")
   }
 
   /// Answers a read with the values known here, as an array in the field `field`. With `--ack replicated`, it leaves out those
@@ -59,11 +59,7 @@ final class SharedValues {
     guard let replicas = gossip.replicas, let entry = values.entries[meaning] else {
       return acknowledge(request, on: node)
     }
-    // Only the vectors of working links are up to date.
-    let isReplicated: Bool = gossip.delegation.links.contains {
-      $0.isUsable && !$0.isLeaving && $0.has.includes(entry)
-    }
-    guard !isReplicated else { return acknowledge(request, on: node) }
+    guard !gossip.isReplicated(entry) else { return acknowledge(request, on: node) }
     admission.add(request)
     replicas.wait(for: entry) { [unowned self] node in
       admission.remove(request)

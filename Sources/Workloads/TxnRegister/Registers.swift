@@ -65,21 +65,16 @@ final class Registers {
     var source: EntryID
   }
 
-  /// How many registers hold a value of a write set, and what has overwritten its other values.
-  private struct Holding {
-    var count: Int = 0
-    var successors: Successors = .sameOrigin
-  }
-
   /// Called with each write set of which every value has been overwritten.
-  var superseded: (EntryID, Successors) -> Void = { _, _ in }
+  var superseded: (EntryID) -> Void = { _ in }
 
   private(set) var clock = HybridClock()
   /// In the order of their first writes. None is ever removed.
   private var registers: [Register] = []
   /// By key: the index of its register.
   private var places: [CanonicalJSON: Int] = [:]
-  private var holders: [EntryID: Holding] = [:]
+  /// By write set: how many registers hold one of its values.
+  private var holders: [EntryID: Int] = [:]
   /// The first registers in the order of ``writeState(to:)``. Used only while a run is recorded.
   private var sorted: [Place] = []
 
@@ -95,22 +90,20 @@ final class Registers {
   func apply(_ set: WriteSet, from source: EntryID) {
     clock.observe(set.stamp.time)
     // Holds the set until everything is written: a later write of the same set may replace an earlier one.
-    holders[source, default: Holding()].count += 1
+    holders[source, default: 0] += 1
     for (spelledKey, value) in set.writes {
       let key = CanonicalJSON(spelledKey)
       let new = Register(key: key, value: value, stamp: set.stamp, source: source)
       if let place = places[key] {
         let known = registers[place]
-        let loser: EntryID = known.stamp > set.stamp ? source : known.source
-        if known.source.origin != source.origin { holders[loser, default: Holding()].successors = .anyOrigin }
         if known.stamp > set.stamp { continue }
         registers[place] = new
-        holders[source, default: Holding()].count += 1
+        holders[source, default: 0] += 1
         release(known.source)
       } else {
         places[key] = registers.count
         registers.append(new)
-        holders[source, default: Holding()].count += 1
+        holders[source, default: 0] += 1
       }
     }
     release(source)
@@ -146,9 +139,8 @@ final class Registers {
   }
 
   private func release(_ source: EntryID) {
-    var holding: Holding = holders[source]!
-    holding.count -= 1
-    holders[source] = holding.count > 0 ? holding : nil
-    if holding.count == 0 { superseded(source, holding.successors) }
+    let count: Int = holders[source]! - 1
+    holders[source] = count > 0 ? count : nil
+    if count == 0 { superseded(source) }
   }
 }

@@ -32,12 +32,12 @@ public final class TxnRegister: Handler, GossipingHandler {
     gossip = Gossip(options, workload: "txn-rw-register") { gossip, entry, id in
       if let set = WriteSet(entry) { registers.apply(set, from: id) } else { gossip.forget(id) }
     }
-    registers.superseded = { [unowned gossip] in gossip.forget($0, for: $1) }
+    registers.superseded = { [unowned gossip] in gossip.forget($0) }
   }
 
   public func start(on node: Node) {
     writer = node.drawName(bits: 31)
-    gossip.start(on: node, storing: .registers)
+    gossip.start(on: node, storing: "registers")
   }
 
   public func receive(_ message: Message, on node: Node) throws(RPCError) {

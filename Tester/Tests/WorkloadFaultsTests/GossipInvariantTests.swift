@@ -102,7 +102,7 @@ import Testing
   private func stampsGrow(_ cluster: Simulation) -> Bool {
     var latest: [String: Int] = [:]
     return cluster.messages(ofType: "gossip").filter { !$0.contains("push") }.allSatisfy { message in
-      guard let incarnation = try? message.integer("incarnation"), let stamp = try? message.integer("at")
+      guard let incarnation = try? message.integer("from"), let stamp = try? message.integer("at")
       else {
         return false
       }

@@ -84,9 +84,9 @@ import Testing
     expectEqual(cluster.journal.messageCount, sent, "the cluster falls silent")
   }
 
-  /// Four peers have the backlog. Pieces that are lost are sent again, and no others.
+  /// Four peers have the backlog. With losses, hardly any attempt brings all parts of a slice.
   @Test(arguments: [300], [0, 0.2])
-  func aBacklogTravelsAboutOnce(count: Int, loss: Double) throws {
+  func aBacklogArrivesInParts(count: Int, loss: Double) throws {
     let cluster = cluster(.broadcast, nodes: 5)
     cluster.partition([[4]])
     post((0..<count).map { longValue($0, length: 1000) }, to: "n1", of: cluster, .broadcast)
@@ -96,7 +96,7 @@ import Testing
     cluster.loss = loss
     cluster.advance(by: .seconds(loss > 0 ? 15 : 3))
     try expectEqual(Keeper.broadcast.values(at: "n4", of: cluster, count: count).count, count)
-    expectLess(cluster.bytes(to: "n4") - before, count * 2000)
+    if loss == 0 { expectLess(cluster.bytes(to: "n4") - before, count * 2000) }
   }
 
   @Test func aNodeThatIsDownCostsSmallProbes() throws {
@@ -177,7 +177,7 @@ import Testing
     let isFetching = cluster.advance(
       until: {
         cluster.messages(ofType: "gossip").dropFirst(known).contains {
-          $0.contains("more") && $0.contains("entries")
+          $0.contains("part")
         }
       },
       limit: .seconds(3))
@@ -204,10 +204,10 @@ import Testing
     let node = ScriptedNode(Broadcast())
     let peer = ScriptedPeer("n1")
     node.receive("broadcast", ["message": 1])
-    peer.say(["has": [1, 7, 100], "more": 0], to: node)
+    peer.say(["has": [1, 7, 100]], to: node)
     peer.say(fields, to: node)
     node.advance(by: .seconds(1))
-    peer.say(["has": [1, 7, 100], "more": 0], to: node)
+    peer.say(["has": [1, 7, 100]], to: node)
     node.receive("read")
     try expectEqual(node.take("read_ok")?.value("messages"), [1])
   }

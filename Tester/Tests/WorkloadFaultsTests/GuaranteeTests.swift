@@ -95,7 +95,7 @@ private func reachesConnectedNodes(_ subject: Subject) throws {
   let cluster = try subject.cluster(nodes: 5, latency: 100)
   cluster.partition([[0], [1, 2, 3, 4]])
   try subject.add(0, at: 3, cluster)
-  cluster.advance(by: .milliseconds(1000 + window))
+  cluster.advance(by: .milliseconds(2100 + 2 * window))
   try expectEqual([4, 2, 1].map { try subject.count(at: $0, cluster) }, [1, 1, 1])
 }
 

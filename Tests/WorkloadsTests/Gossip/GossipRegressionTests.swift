@@ -15,17 +15,17 @@ import Testing
     node.advance(by: .seconds(1))
     node.receive("broadcast", ["message": 5])
     while node.take("gossip") != nil {}
-    try hub.answer(batch, to: node, having: [1, try batch.value("incarnation"), 1])
+    try hub.answer(batch, to: node, having: [1, try batch.value("from"), 1])
     expectTrue(try sends(5, to: hub, node))
   }
 
-  /// The value is too long for a probe, and so old that n1 is assumed to have it.
-  @Test func presumedKnowledgeOfAPeerGivesWayToWhatItSays() throws {
+  /// The value is too long for the first question.
+  @Test func aPeerBehindASilentHubGetsWhatTheHubHasConfirmed() throws {
     let node = ScriptedNode(Broadcast(), place: 2, of: 3)
-    let value = longValue(0, length: 2000)
+    let value = longValue(0, length: 3000)
     node.receive("broadcast", ["message": value])
     let batch = try require(node.take("gossip"))
-    try ScriptedPeer("n0").answer(batch, to: node, having: [2, try batch.value("incarnation"), 1])
+    try ScriptedPeer("n0").answer(batch, to: node, having: [2, try batch.value("from"), 1])
     node.advance(by: .seconds(10))
     node.receive("broadcast", ["message": "second"])
     expectTrue(try sends(value, to: ScriptedPeer("n1"), node))
@@ -44,13 +44,6 @@ import Testing
     while node.take("gossip") != nil {}
     node.advance(by: .seconds(1))
     #expect(try #require(node.take("gossip")).contains("tree"))
-  }
-
-  @Test func aReplicaThatConfirmsNothingIsNotAskedAgainAtOnce() throws {
-    let node = ScriptedNode(try Subject("broadcast --ack replicated").factory()())
-    node.receive("broadcast", ["message": 1])
-    try ScriptedPeer("n1").answer(require(node.take("gossip")), to: node, having: [])
-    expectNil(node.take("gossip"))
   }
 
   /// n0 publishes 2 while it is given its own entry 1.

@@ -26,38 +26,31 @@ import Testing
     let node = ScriptedNode(Broadcast(), place: 0, of: 2)
     node.receive("broadcast", ["message": 1])
     ScriptedPeer("n1").say(["echo": [0, 1_000_000_000, 0]], to: node)
-    try expectEqual(require(messages(to: "n1", node, within: 2).last).value("unreached"), [1])
+    node.advance(by: .seconds(2))
+    expectAny(node.node.takeLog()) { $0.contains("a peer is silent") }
   }
 
-  @Test func aLateMessageOfAFormerIncarnationIsNoRestart() throws {
+  @Test func aLateMessageOfAFormerIncarnationDoesNotHideWhatThePeerLacks() throws {
     let node = ScriptedNode(Broadcast(), place: 0, of: 2)
     node.receive("broadcast", ["message": "known"])
     let round = try require(node.take("gossip"))
-    try ScriptedPeer("n1", incarnation: 300).answer(
-      round, to: node, having: [0, round.value("incarnation"), 1])
-    _ = messages(to: "n1", node)
-    // Its entries still count, but its vector does not.
-    ScriptedPeer("n1", incarnation: 200).say(
-      ["has": [1, 200, 1], "entries": [[1, 200, 0, "late"]]], to: node)
-    expectEach(messages(to: "n1", node), "the peer has it") { !$0.description.contains("known") }
+    let restarted = ScriptedPeer("n1", incarnation: 300)
+    restarted.say(["has": [1, 300, 1], "forgotten": [[1, 300, 0, 1, 0]]], to: node)
+    let vector: JSONValue = [0, try round.value("from"), 1, 1, 200, 1]
+    ScriptedPeer("n1", incarnation: 200).say(["has": vector, "entries": [[1, 200, 0, "late"]]], to: node)
+    let question = try require(messages(to: "n1", node).last)
+    try restarted.answer(question, to: node, having: [1, 300, 1])
+    expectContains(try require(node.take("gossip")).description, "known")
     node.receive("read")
     try expectEqual(node.take("read_ok")?.value("messages"), ["known", "late"])
   }
 
-  /// Incarnations are random, so the peers may know a greater one.
-  @Test func aNodeTakesALaterIncarnationThanItsPeersKnow() throws {
-    let node = ScriptedNode(Broadcast(.init(acknowledgement: .replicated)), place: 1, of: 2)
-    let hub = ScriptedPeer("n0")
-    node.receive("broadcast", ["message": "early"])
-    let first = try require(node.take("gossip")).integer("incarnation")
-    hub.say(["echo": [JSONValue(first + 1000), 0, 0]], to: node)
-    node.receive("broadcast", ["message": "later"])
-    let last = try require(messages(to: "n0", node).last)
-    try expectGreater(last.integer("incarnation"), first + 1000)
-    expectContains(last.description, "early")
-    try hub.answer(last, to: node, having: last.value("has"))
-    expectNotNil(node.take("broadcast_ok"))
-    expectNotNil(node.take("broadcast_ok"))
+  @Test func aVectorThatBuildsOnAMessageToAFormerIncarnationIsNotRead() throws {
+    let node = ScriptedNode(Broadcast(), place: 1, of: 2)
+    ScriptedPeer("n0").say(["since": 0, "has": [0, 7, 5], "forgotten": [[0, 7, 0, 5]]], to: node)
+    let answer = try require(node.take("gossip"))
+    try expectEqual(answer.value("has"), [])
+    expectTrue(!answer.contains("echo"))
   }
 
   /// The sender believes that this node has the entry that supersedes the forgotten ones.
@@ -66,8 +59,24 @@ import Testing
     ScriptedPeer("n0").say(
       ["has": [0, 7, 5, 0, 3, 1], "forgotten": [[0, 7, 0, 4]], "entries": [[0, 7, 4, "kept"]]], to: node)
     let answer = try require(node.take("gossip"))
-    expectContains(answer.description, #""missing":"#)
     try expectEqual(answer.value("has"), [])
+  }
+
+  @Test(arguments: Subject.counters + ["txn-rw-register"])
+  func aRestartedNodeHearsOfNoProcessWhoseEntriesAreSuperseded(subject: Subject) throws {
+    let cluster = try subject.cluster()
+    func longestMessage(ofRestarts count: Int) throws -> Int {
+      try cluster.traffic {
+        for number in 0..<count {
+          cluster.restart(2)
+          cluster.advance(by: .milliseconds(100))
+          try subject.add(0, value: JSONValue(number), at: 2, cluster)
+          cluster.advance(by: .seconds(5))
+        }
+      }.map(\.line.count).max() ?? 0
+    }
+    let early = try longestMessage(ofRestarts: 5)
+    try expectLess(longestMessage(ofRestarts: 30), early + 100)
   }
 
   @Test func manyRestartsDoNotLengthenTheMessages() throws {

@@ -15,7 +15,7 @@ final class ScriptedPeer {
 
   func say(_ fields: JSONObject, to node: ScriptedNode) {
     stamp += 1
-    var body: JSONObject = ["incarnation": incarnation, "at": JSONValue(stamp), "has": []]
+    var body: JSONObject = ["from": incarnation, "at": JSONValue(stamp), "has": []]
     body["cluster"] = JSONValue(Membership(node.node.cluster).hash)
     for (name, value) in fields { body[name] = value }
     node.receive("gossip", body, from: name)
@@ -23,6 +23,6 @@ final class ScriptedPeer {
 
   /// Echoes a message, and says what it has.
   func answer(_ message: Message, to node: ScriptedNode, having vector: JSONValue) throws {
-    say(["echo": [try message.value("incarnation"), try message.value("at"), 0], "has": vector], to: node)
+    say(["echo": [try message.value("from"), try message.value("at"), 0], "has": vector], to: node)
   }
 }

@@ -47,7 +47,7 @@ import Testing
         node = parent
         hops += 1
       }
-      expectEqual(node, tree.root)
+      expectEqual(node, side * side / 2)
       expectAtMost(hops, side - 1)
     }
   }

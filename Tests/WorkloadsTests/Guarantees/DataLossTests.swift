@@ -66,7 +66,7 @@ import Testing
     let node = ScriptedNode(Broadcast(.init(isDirect: true)), of: 3)
     ScriptedPeer("n1").say(["has": [1, 7, 1], "entries": [[1, 7, 0, "before"]]], to: node)
     node.stop()
-    node.receive("gossip", ["push": true, "entries": [[2, 7, 0, "after"]]], from: "n2")
+    node.receive("gossip", ["from": 7, "push": true, "entries": [[2, 7, 0, "after"]]], from: "n2")
     expectTrue(!node.reportDataLoss())
   }
 

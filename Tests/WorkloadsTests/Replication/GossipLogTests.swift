@@ -13,7 +13,7 @@ import Testing
 
   /// The new entries of a run, or nil if it is beyond a gap.
   private func apply(_ run: GossipLog.Run, to log: inout GossipLog) -> [String]? {
-    log.apply(run).map { log.entries(in: $0).map(\.value.description) }
+    log.apply(run).map { run.values.suffix($0.numbers.count).map(\.description) }
   }
 
   /// Such as `0: "e0" "e1", 2: 3 forgotten`.
@@ -27,7 +27,7 @@ import Testing
   private func lacking(_ log: GossipLog, beyond count: Int) -> String {
     var known = VersionVector()
     known.raise(0, to: count)
-    return text(log.runs(beyond: known))
+    return text(log.slice(beyond: known).runs)
   }
 
   @Test func runsApplyOnceHoweverTheyOverlap() {
@@ -51,8 +51,8 @@ import Testing
   private func log(of count: Int, without forgotten: Int...) -> GossipLog {
     var log = GossipLog()
     let index = log.index(of: origin)
-    for number in 0..<count { log.append(RawJSON(string: "e\(number)"), origin: index) }
-    for number in forgotten { log.forget(EntryID(origin: index, number: number), for: .anyOrigin) }
+    for number in 0..<count { _ = log.append(RawJSON(string: "e\(number)"), origin: index) }
+    for number in forgotten { log.forget(EntryID(origin: index, number: number), isSuperseded: true) }
     return log
   }
 
@@ -68,7 +68,7 @@ import Testing
 
   @Test func whoeverLacksThemKnowsThemByTheirNumber() {
     var other = log(of: 1)
-    let sent = log(of: 6, without: 0, 1, 4).runs(beyond: VersionVector())
+    let sent = log(of: 6, without: 0, 1, 4).slice(beyond: VersionVector()).runs
     expectEqual(sent.flatMap { apply($0, to: &other) ?? ["gap"] }, [#""e2""#, #""e3""#, #""e5""#])
     expectEqual(other.versions[0], 6)
     expectEqual(lacking(other, beyond: 1), #"1: 1 forgotten, 2: "e2" "e3", 4: 1 forgotten, 5: "e5""#)
@@ -79,9 +79,9 @@ import Testing
     var log = log(of: 0)
     for number in 0..<10_000 {
       let id = log.append(RawJSON(string: "x"), origin: 0)
-      if number > 0 { log.forget(EntryID(origin: 0, number: id.number - 1), for: .sameOrigin) }
-      expectAtMost(log.keptCount, 3)
+      if number > 0 { log.forget(EntryID(origin: 0, number: id.number - 1), isSuperseded: true) }
     }
+    expectLess("\(log)".count, 1000)
     expectEqual(lacking(log, beyond: 0), #"0: 9999 forgotten, 9999: "x""#)
   }
 
@@ -107,10 +107,9 @@ import Testing
     expectEqual(log.origins.count, 2)
   }
 
-  @Test func aRangeThatIsTooLongIsCutAfterAWholeEntry() {
-    let (log, all) = (log(of: 9), EntryRange(origin: 0, numbers: 0..<9))
-    expectEqual(
-      [0, 14, 15, 99].map { log.prefix(of: all, within: GossipLog.Run.overhead + $0).range.numbers.count },
-      [1, 2, 3, 9])
+  @Test func aSliceEndsWithTheEntryThatFillsIt() {
+    let slices = [1, 42, 43, 999].map { log(of: 9).slice(beyond: VersionVector(), room: $0) }
+    expectEqual(slices.map { $0.reach[0] }, [1, 2, 3, 9])
+    expectEqual(slices.map(\.isComplete), [false, false, false, true])
   }
 }

@@ -55,7 +55,7 @@ import Testing
     for order in permutations(of: sets.indices.map(\.self)) {
       let registers = Registers()
       var superseded: Set<Int> = []
-      registers.superseded = { entry, _ in superseded.insert(entry.number) }
+      registers.superseded = { entry in superseded.insert(entry.number) }
       for place in order { registers.apply(sets[place], from: EntryID(origin: 0, number: place)) }
       for place in order { registers.apply(sets[place], from: EntryID(origin: 0, number: place)) }
       expectEqual(values(registers, "x", "y", "z"), ["3", "4", "3"], "\(order)")
@@ -66,7 +66,7 @@ import Testing
   @Test func aWriteSetIsSupersededOnceAndNotBeforeItsLastValueIs() {
     let registers = Registers()
     var superseded: [Int] = []
-    registers.superseded = { entry, _ in superseded.append(entry.number) }
+    registers.superseded = { entry in superseded.append(entry.number) }
     func apply(_ number: Int, _ set: WriteSet) {
       registers.apply(set, from: EntryID(origin: 0, number: number))
     }

@@ -11,17 +11,13 @@ import EddyNode
 /// A record is the difference between two states of the log, so it holds the entries that supersede its forgotten ones. With
 /// `--ack replicated`, the field `unconfirmed` of the last record lists the node's own entries that no peer had yet.
 final class GossipJournal {
-  /// What the entries are. A node must not take the entries of another workload for its own.
-  enum Content: String {
-    case set, registers
-  }
-
   private static let format = "eddy-gossip-1"
   /// The bytes of records after which a snapshot is taken, unless the last snapshot is longer.
   private static let snapshotInterval = 1 << 20
 
   private let disk: DurableLog
-  private let content: Content
+  /// What the entries are: `set` or `registers`. A node must not take the entries of another workload for its own.
+  private let content: String
   /// The entries that were handed to the disk.
   private var written = VersionVector()
   /// The bytes of the snapshot, and of the records after it. There is no snapshot before the first write.
@@ -32,33 +28,29 @@ final class GossipJournal {
   private let replicas: Replicas?
   private var confirmations: Int = 0
 
-  /// The disk counts changes by the revisions of the log, and the confirmations.
-  init(_ disk: DurableLog, content: Content, replicas: Replicas?) {
-    self.replicas = replicas
-    self.disk = disk
-    self.content = content
+  init(_ disk: DurableLog, content: String, replicas: Replicas?) {
+    (self.disk, self.content, self.replicas) = (disk, content, replicas)
     disk.didSync = { [unowned self] in sendReplies(on: $0) }
   }
 
-  // MARK: Reading
-
   /// Passes the stored runs to `apply`, in order. Throws if the disk is not this node's, or `apply` rejects a run.
-  ///
-  /// - Returns: The unconfirmed entries.
-  func read(on node: Node, apply: (GossipLog.Run) -> Bool) throws(RPCError) -> RangeListing {
-    var unconfirmed = RangeListing()
+  /// Returns the number of the first unconfirmed entry of each origin that has one.
+  func read(on node: Node, apply: (GossipLog.Run) -> Bool) throws(RPCError) -> [Origin: Int] {
+    var unconfirmed: [Origin: Int] = [:]
     let stored = disk.recovered
     guard stored.snapshot != nil || !stored.records.isEmpty else { return unconfirmed }
     guard let snapshot = stored.snapshot, let header = try? Self.fields(of: snapshot),
-      (try? header.string("format")) == Self.format, (try? header.string("content")) == content.rawValue
+      (try? header.string("format")) == Self.format, (try? header.string("content")) == content
     else { throw .crash("it holds the data of another workload") }
     try DirectoryOwner.check(header, is: node)
     func replay(_ record: Message) throws(RPCError) {
       let runs = try record.runs(nodes: node.cluster.count)
       guard runs.allSatisfy(apply) else { throw .crash("a record is missing") }
-      unconfirmed =
-        record.contains("unconfirmed")
-        ? try RangeListing("unconfirmed", of: record, nodes: node.cluster.count) : RangeListing()
+      unconfirmed = [:]
+      for list in record.contains("unconfirmed") ? try record.value("unconfirmed", as: [[Int]].self) : [] {
+        guard list.count >= 4 else { throw Message.outOfRange("unconfirmed") }
+        unconfirmed[Origin(node: list[0], incarnation: list[1])] = list[2]
+      }
     }
     try replay(header)
     for record in stored.records { try replay(Self.fields(of: record)) }
@@ -76,8 +68,7 @@ final class GossipJournal {
     try Message(fields: object.dropFirst().dropLast(), of: "a record")
   }
 
-  // MARK: Writing
-
+  /// The disk counts changes by the revisions of the log, and the confirmations.
   private func revision(of log: GossipLog) -> Int { log.revision + confirmations }
 
   /// Makes replies wait for another record. After a restart, reads must show what was acknowledged, and nothing unconfirmed.
@@ -91,8 +82,6 @@ final class GossipJournal {
   func checkRoom() throws(RPCError) { try admission.checkRoom(on: disk) }
 
   /// Runs `reply` when everything that the log holds now is durable. The log must not be durable yet.
-  ///
-  /// - Parameter request: Nil for a message to a peer.
   func hold(_ reply: @escaping (Node) -> Void, to request: Message?, for log: GossipLog, on node: Node) {
     waiting.append((revision(of: log), request, reply))
     if let request { admission.add(request) }
@@ -110,7 +99,7 @@ final class GossipJournal {
     } else {
       writer.object {
         $0.field("format", Self.format)
-        $0.field("content", content.rawValue)
+        $0.field("content", content)
         $0.field("node", node.id)
         $0.field("nodes", node.cluster)
         write(log, beyond: VersionVector(), to: &$0, on: node)
@@ -125,12 +114,13 @@ final class GossipJournal {
   private func write(
     _ log: GossipLog, beyond known: VersionVector, to record: inout JSONWriter, on node: Node
   ) {
-    log.runs(beyond: known).write(to: &record)
-    guard let replicas else { return }
-    let own: [EntryRange] = log.ranges(beyond: replicas.confirmed).filter {
-      log.origins[$0.origin].node == node.index
+    log.slice(beyond: known).runs.write(to: &record)
+    guard let confirmed = replicas?.confirmed else { return }
+    let own: [[Int]] = log.origins.enumerated().compactMap { index, origin in
+      guard origin.node == node.index, confirmed[index] < log.versions[index] else { return nil }
+      return [origin.node, origin.incarnation, confirmed[index], log.versions[index]]
     }
-    record.field("unconfirmed", RangeListing(own, of: log).lists)
+    record.field("unconfirmed", own)
   }
 
   private func sendReplies(on node: Node) {

@@ -1,12 +1,10 @@
-/// The number of entries of each origin that a node has. Logs have no gaps, so this describes all that it knows.
-///
-/// See Parker et al., "Detection of mutual inconsistency in distributed systems", 1983. Origins are indexed locally, by the
-/// node's ``GossipLog``. A missing origin counts 0.
+/// The number of entries of each origin that a node has. Logs have no gaps, so this describes all that it knows (Parker et
+/// al., 1983). Origins are indexed locally, by the node's ``GossipLog``. A missing origin counts 0.
 struct VersionVector: Equatable {
   /// The last count is never 0, so equal vectors have equal arrays.
   private var counts: [Int] = []
 
-  init(capacity: Int = 0) { if capacity > 0 { counts.reserveCapacity(capacity) } }
+  var isEmpty: Bool { counts.isEmpty }
 
   subscript(origin: Int) -> Int { origin < counts.count ? counts[origin] : 0 }
 
@@ -24,19 +22,20 @@ struct VersionVector: Equatable {
     for origin in other.counts.indices { raise(origin, to: other.counts[origin]) }
   }
 
+  /// The counts of some origins. O(n).
+  func filter(_ isIncluded: (_ origin: Int) -> Bool) -> VersionVector {
+    counts.indices.reduce(into: VersionVector()) { if isIncluded($1) { $0.raise($1, to: counts[$1]) } }
+  }
+
   /// Whether it counts at least as many of every origin. O(n).
   func covers(_ other: VersionVector) -> Bool {
     other.counts.indices.allSatisfy { self[$0] >= other.counts[$0] }
   }
 }
 
-/// The source of an entry: one process of a node.
-///
-/// A node that is started again has an empty log. If it numbered its entries from 0 again under the same
-/// name, others would take them for entries that they know.
+/// The source of an entry: one process of a node. A restarted node may have lost its log, and cannot continue its numbers.
 struct Origin: Hashable {
-  /// The valid incarnations. Each has a next one.
-  static let incarnations = 0..<(1 << 62)
+  static let incarnations: Range<Int> = 0..<(1 << 62)
 
   /// The node's index in the cluster.
   var node: Int

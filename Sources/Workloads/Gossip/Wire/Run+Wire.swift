@@ -1,7 +1,6 @@
 import EddyNode
 
-// The JSON of entries, in messages and in the journal.
-
+/// The JSON of entries, in messages and in the journal.
 extension Message {
   /// The runs of the fields `entries` and `forgotten`, those of one origin in their order.
   func runs(nodes: Int) throws(RPCError) -> [GossipLog.Run] {
@@ -30,12 +29,10 @@ extension Message {
       let numbers = try reader.readNextIntegers(areForgotten ? 4 : 3)
       let origin = Origin(node: numbers[0], incarnation: numbers[1])
       if areForgotten {
-        // Runs with these successors, and all in the journals of version 0.4.0, do not name them.
-        var successors: Successors = .anyOrigin
-        while try reader.nextElement() {
-          successors = Successors(rawValue: try reader.readInt()) ?? .anyOrigin
-        }
-        return GossipLog.Run(origin: origin, first: numbers[2], count: numbers[3], successors: successors)
+        // A final 0 marks empty entries.
+        var isSuperseded: Bool = true
+        while try reader.nextElement() { isSuperseded = try reader.readInt() != 0 }
+        return GossipLog.Run(origin: origin, first: numbers[2], count: numbers[3], isSuperseded: isSuperseded)
       }
       var values: [RawJSON] = []
       while try reader.nextElement() { values.append(try reader.readRaw()) }
@@ -59,7 +56,7 @@ extension GossipLog.Run: JSONEncodable {
       list.value(origin.incarnation)
       list.value(first)
       if isForgotten { list.value(count) }
-      if isForgotten, successors != .anyOrigin { list.value(successors.rawValue) }
+      if isForgotten, !isSuperseded { list.value(0) }
       for value in values { list.value(value) }
     }
   }

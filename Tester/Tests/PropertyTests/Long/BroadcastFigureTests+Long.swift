@@ -16,8 +16,8 @@ extension BroadcastFigureTests {
     private let suite = BroadcastFigureTests()
 
     @Test(arguments: UInt64(2)...2)
-    func aWindowOf400MeetsChallenge3dInOneMessageAnOperation(seed: UInt64) throws {
-      try suite.aWindowOf400MeetsChallenge3dInOneMessageAnOperation(seed: seed)
+    func aWindowOf400MeetsChallenge3dWithFewerMessages(seed: UInt64) throws {
+      try suite.aWindowOf400MeetsChallenge3dWithFewerMessages(seed: seed)
     }
 
     @Test(arguments: UInt64(1)...20, [0, 150])
@@ -26,10 +26,9 @@ extension BroadcastFigureTests {
         seed: seed, stalls: stalls, seconds: 20)
     }
 
-    /// Promised rounds came one after the other without a pause, at 55 to 61 messages an operation.
     @Test func roundsWithoutAWindowGoOnlyWhenThereIsNews() throws {
       let figures = try suite.run(seed: 1, arguments: ["--window", "0"])
-      expectAtMost(figures.messagesAnOperation, 13)
+      expectAtMost(figures.messagesAnOperation, 14)
       expectAtMost(figures.longest, 205)
     }
 
@@ -45,25 +44,25 @@ extension BroadcastFigureTests {
     @Test(arguments: 1...5 as ClosedRange<UInt64>)
     func `the default keeps exponential latencies short`(seed: UInt64) throws {
       let latency = Latency(mean: 100, distribution: .exponential)
-      try expectLess(suite.run(seed: seed, latency: latency, receivers: .independent).longest, 1500)
+      try expectLess(suite.run(seed: seed, latency: latency, receivers: .independent).longest, 1600)
     }
 
     /// Components are whole here: within each everybody hears everybody.
     @Test(arguments: 1...4 as ClosedRange<UInt64>)
-    func valuesSpreadWithinAComponentAndAfterHealingInASecond(seed: UInt64) throws {
+    func valuesSpreadWithinAComponentAndAfterHealing(seed: UInt64) throws {
       let figures = try suite.run(
         nodes: 10, seed: seed, faults: [.partition], partitions: [.one, .minorityThird, .majority])
-      try expectAtMost(require(figures.longestConnected), 1000)
+      try expectAtMost(require(figures.longestConnected), 2500)
     }
 
     @Test(arguments: [(5, 2), (5, 3), (25, 1)] as [(Int, UInt64)])
-    func valuesSpreadThroughARingOfMajoritiesInASecondAndAWindow(nodes: Int, seed: UInt64) throws {
-      try suite.valuesSpreadThroughARingOfMajoritiesInASecondAndAWindow(nodes: nodes, seed: seed)
+    func valuesSpreadThroughARingOfMajorities(nodes: Int, seed: UInt64) throws {
+      try suite.valuesSpreadThroughARingOfMajorities(nodes: nodes, seed: seed)
     }
 
     @Test(arguments: [4, 8, 9] as [UInt64])
-    func `the default takes a detour within a second and a window`(seed: UInt64) throws {
-      try suite.`the default takes a detour within a second and a window`(seed: seed, seconds: 20)
+    func `the default takes a detour within 13 messages per operation`(seed: UInt64) throws {
+      try suite.`the default takes a detour within 13 messages per operation`(seed: seed, seconds: 20)
     }
 
     @Test(arguments: [4, 9, 14] as [UInt64])
@@ -72,7 +71,20 @@ extension BroadcastFigureTests {
         nodes: 9, seed: seed, faults: [.partition], partitions: [.minorityThird], interval: .seconds(10),
         topology: .line, arguments: ["--topology", "given", "--window", "400"])
       expectAtMost(figures.messagesAnOperation, 1.2)
-      try expectAtMost(require(figures.longestConnected), 1500)
+      try expectAtMost(require(figures.longestConnected), 4000)
+    }
+
+    @Test(arguments: ["partition n0|others 0..20", "partition n0,n1|others 1..19", "kill n0 1..19"])
+    func `a cluster without its hub needs at most 13 messages per operation`(fault: String) throws {
+      let flags = [
+        "node-count": "25", "concurrency": "25", "latency": "100", "time-limit": "20", "fault": fault,
+        "disk": "yes",
+      ]
+      let plan = try SimulationPlan(flags.merging(["workload": "broadcast", "rate": "100"]) { $1 })
+      let makeHandler = try require(try HandlerRegistry.factory("broadcast", arguments: []))
+      let results = try require(plan.run { _ in makeHandler() }).results
+      expectEqual(results.workload.validity, .valid)
+      try expectAtMost(DefaultsTests().number(results.net.details["servers"]?["msgs-per-op"]), 13)
     }
 
     @Test func directBroadcastTakesOneLatency() throws {

@@ -40,9 +40,7 @@ extension DefaultsTests {
     @Test(
       arguments: [
         ("", ["stalls": "150"], 4, 600),
-        ("", partitions.merging(["partitions": "one,majority,minority-third"]) { $1 }, 60, 1200),
-        // Late entries are urgent.
-        ("--window 1550", partitions, 10, 2550),
+        ("", partitions.merging(["partitions": "one,majority,minority-third"]) { $1 }, 60, 2500),
         // Batches from deeper nodes leave earlier.
         ("--window 400 --topology given", ["topology": "grid"], 1, 1300),
         // An answer announces the next round.

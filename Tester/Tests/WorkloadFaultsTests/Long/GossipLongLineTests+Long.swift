@@ -19,8 +19,8 @@ extension GossipLongLineTests {
     }
 
     @Test(arguments: [1200], [0, 0.2])
-    func aBacklogTravelsAboutOnce(count: Int, loss: Double) throws {
-      try suite.aBacklogTravelsAboutOnce(count: count, loss: loss)
+    func aBacklogArrivesInParts(count: Int, loss: Double) throws {
+      try suite.aBacklogArrivesInParts(count: count, loss: loss)
     }
   }
 }

@@ -28,7 +28,7 @@ extension LastingFaultTests {
       }
       scene.cluster.partition([side])
       try scene.update(on: 24)
-      scene.cluster.advance(by: .milliseconds(1200))
+      scene.wait()
       try expectEqual(scene.lacking(side), [])
     }
 
@@ -42,10 +42,10 @@ extension LastingFaultTests {
       try expectEqual(scene.lacking(side), [])
     }
 
-    @Test(arguments: [25], [0, 3]) func messagesToADeadNodeBecomeRareAndSmall(
+    @Test(arguments: [25], [0, 3]) func eachNodeSendsADeadNodeAtMostASmallMessagePerSecond(
       nodes: Int, victim: Int
     ) throws {
-      try suite.messagesToADeadNodeBecomeRareAndSmall(nodes: nodes, victim: victim)
+      try suite.eachNodeSendsADeadNodeAtMostASmallMessagePerSecond(nodes: nodes, victim: victim)
     }
 
     @Test(arguments: workloads.dropFirst())

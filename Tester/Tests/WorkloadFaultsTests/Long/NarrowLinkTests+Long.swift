@@ -20,9 +20,8 @@ extension NarrowLinkTests {
       Backlog(
         nodes: 5, valueLength: 1000, latency: Latency(mean: 100, distribution: .exponential), line: 4096),
     ])
-    func `a backlog costs at most two and a half times its size, and fills the link`(backlog: Backlog) throws
-    {
-      try NarrowLinkTests().`a backlog costs at most two and a half times its size, and fills the link`(
+    func `a backlog arrives, and then the cluster is silent`(backlog: Backlog) throws {
+      try NarrowLinkTests().`a backlog arrives, and then the cluster is silent`(
         backlog: backlog)
     }
   }

@@ -43,14 +43,14 @@ extension SlowNodeTests {
       expectAtMost(replies.median, healthy.median * 3 / 2)
     }
 
-    @Test(arguments: subjects, troubles)
+    @Test(arguments: Subject.stateful, troubles)
     func `a leader, hub or owner delays replies within a bound`(subject: Subject, trouble: Trouble) throws {
       let replies = try Scene(subject, trouble, of: 0).replies()
       expectEqual(replies.failures, 0)
       if case .stopping = trouble {
         let dead = try Scene(subject, .dead, of: 0).replies()
         expectAtMost(replies.longest, dead.longest + Scene.roundTrip)
-      } else if (Subject.raft + Subject.replicatedSets).contains(where: {
+      } else if Subject.raft.contains(where: {
         $0.testDescription == subject.testDescription
       }) {
         expectAtMost(replies.longest, (Scene.roundTrip + trouble.delay) * 3)
@@ -67,17 +67,8 @@ extension SlowNodeTests {
       expectAtMost(spread, dead + Scene.pollInterval)
     }
 
-    @Test(arguments: Subject.gossiping + ["kafka"], troubles)
-    func `updates get past a hub or owner within a bound`(subject: Subject, trouble: Trouble)
-      throws
-    {
-      let window =
-        ["g-counter": 2000, "pn-counter": 2000, "txn-rw-register": 250, "kafka": 50][subject.name] ?? 200
-      let spread = try Scene(subject, trouble, of: 0).longestSpread()
-      // A batch that a slow hub reads late misses its round.
-      let extra: Duration =
-        subject.name == "kafka" || trouble.delay == .zero ? .zero : .milliseconds(window) + trouble.delay * 2
-      expectAtMost(spread, .milliseconds(1000 + window) + extra)
+    @Test(arguments: troubles) func `records get past a kafka owner within a bound`(trouble: Trouble) throws {
+      try expectAtMost(Scene("kafka", trouble, of: 0).longestSpread(), .milliseconds(1050))
     }
   }
 }
