@@ -12,14 +12,27 @@ public import EddyTiming
 /// Not thread-safe: a node belongs to one thread. It is `Sendable` for its own tasks, which run on that thread and share
 /// it. A `Task { … }` runs on another thread: if it uses the node, the process ends with a message that says so.
 public final class Node: @unchecked Sendable {
-  // Every message uses the properties marked `exclusivity(unchecked)`: checking their accesses at run time
-  // would cost more than writing a reply does. Only a body that calls its node while it writes could violate
-  // exclusivity, and `isWriting` catches that.
+  // Every message uses these properties, and checking each access at run time would cost more than writing a reply does
+  // (`make budget`). Only a body that calls its node while it writes could violate exclusivity, and `isWriting` catches that.
+  // Other modules would check the accesses anyway, so they get computed properties.
+  @exclusivity(unchecked) var name = ""
+  @exclusivity(unchecked) private var time = Instant.zero
+  @exclusivity(unchecked) var phase = Phase.new
+  @exclusivity(unchecked) var lineLimit: Int = 64 << 20
+  @exclusivity(unchecked) private var messageStorage: MessageStorage?
+  @exclusivity(unchecked) @usableFromInline var outbox = JSONWriter()
+  /// Whether a message's body is being written.
+  @exclusivity(unchecked) @usableFromInline var isWriting = false
+  /// The beginning of all messages of this node.
+  @exclusivity(unchecked) var messageStart = JSONWriter(messagesFrom: "")
+  /// The thread that may use the node; nil if its driver does not say.
+  @exclusivity(unchecked) package var thread: NodeThread?
+  /// The reason why the node takes no part any more: its disk cannot be used, or ``stopTakingPart(_:)`` was
+  /// called; nil if it does.
+  @exclusivity(unchecked) package internal(set) var storageFailure: String?
 
   /// This node's name; empty before `init`.
   public var id: String { name }
-  // Other modules would check each access to a stored property, whatever its declaration says.
-  @exclusivity(unchecked) var name = ""
 
   /// The names of all nodes of the cluster, including this one, in the order that `init` gave.
   public var cluster: [String] { place.cluster }
@@ -28,11 +41,10 @@ public final class Node: @unchecked Sendable {
   public var index: Int { place.index }
 
   /// What `init` has said beside the node's name.
-  @exclusivity(unchecked) var place = (cluster: [String](), index: 0, isRestart: false)
+  var place = (cluster: [String](), index: 0, isRestart: false)
 
   /// The instant of the event being handled.
   public var now: Instant { time }
-  @exclusivity(unchecked) private var time = Instant.zero
 
   /// The only source of randomness that a handler may use.
   public var random: SeededGenerator
@@ -50,7 +62,10 @@ public final class Node: @unchecked Sendable {
   /// The length in bytes of the longest line that this node and its peers read: 64 MiB, or the daemon's `--max-line`.
   ///
   /// A longer line is dropped by its receiver, so a handler must cut what it sends. The driver sets it before `init`.
-  public var maximumLineLength = 64 << 20
+  public var maximumLineLength: Int {
+    get { lineLimit }
+    set { lineLimit = newValue }
+  }
 
   /// The node's disk; nil if it has none. A handler that needs a disk must check for it when it starts.
   public let storage: NodeStorage?
@@ -64,7 +79,6 @@ public final class Node: @unchecked Sendable {
   /// The `init` message while the handler starts; nil at other times.
   package internal(set) var initMessage: Message?
 
-  @exclusivity(unchecked) var phase = Phase.new
   /// Whether the driver of a stopping node goes on passing it input.
   package var awaitsAnswers = false
   /// The `init` that has no reply yet, and the lines that the handler sent when it started.
@@ -72,31 +86,19 @@ public final class Node: @unchecked Sendable {
   /// Whether the handler calls ``answerInit()`` itself, when it has stored what the reply promises.
   package var postponesInitReply = false
 
-  /// The reason why the node takes no part any more: its disk cannot be used, or ``stopTakingPart(_:)`` was
-  /// called; nil if it does.
-  @exclusivity(unchecked) package internal(set) var storageFailure: String?
-
   /// Whether the handler has called ``stopTakingPart(_:)``. The driver then ends the process with a failure.
   package internal(set) var hasStopped = false
 
   /// Whether an `init` has been answered with ``storageFailure``.
   package internal(set) var hasRefusedInit = false
 
-  @exclusivity(unchecked) var timers = TimerQueue<TimerAction>()
-  @exclusivity(unchecked) var calls: PendingCalls
-  @exclusivity(unchecked) @usableFromInline var outbox = JSONWriter()
-  /// Whether a message's body is being written.
-  @exclusivity(unchecked) @usableFromInline var isWriting = false
-  @exclusivity(unchecked) private var log: Log
+  var timers = TimerQueue<TimerAction>()
+  var calls: PendingCalls
+  private var log: Log
   /// The node's tasks; nil while it has never had any.
   package var tasks: (any NodeTasks)?
-  /// The thread that may use the node; nil if its driver does not say.
-  @exclusivity(unchecked) package var thread: NodeThread?
-  @exclusivity(unchecked) private var messageStorage: MessageStorage?
-  /// The beginning of all messages of this node.
-  @exclusivity(unchecked) var messageStart = JSONWriter(messagesFrom: "")
   /// Storage for ``fireTimers(at:)``, reused so that it allocates nothing.
-  @exclusivity(unchecked) private var dueTimers: [TimerID] = []
+  private var dueTimers: [TimerID] = []
 
   /// A node before its `init`.
   ///
