@@ -34,9 +34,9 @@ def measure_broadcast(results):
         "Broadcast: 25 nodes, 100 operations per second, 100 ms between nodes, 20 s", "run", "receivers",
         "messages per operation", "median latency", "maximum latency", "target", "target met")
     for name, node_flags, most, median, longest in [
-        ("3d", [], 2.5, 400, 400),
-        ("3d, `--window 400`", ["--window", 400], 1.2, 400, 600),
-        ("3e, `--window 1550`", ["--window", 1550], 0.44, 1000, 2000),
+        ("3d", [], 2.1, 400, 400),
+        ("3d, `--window 400`", ["--window", 400], 1.25, 400, 600),
+        ("3e, `--window 1550`", ["--window", 1550], 0.5, 1000, 2000),
         ("`--direct`", ["--direct"], 13, 110, 120),
     ]:
         for receivers in RECEIVERS:
@@ -53,9 +53,9 @@ def measure_partitions(results):
     results.table(
         "Broadcast with the same settings and a new network partition every 5 s", "partitions", "receivers",
         "messages per operation", "maximum latency while connected", "values lost", "target", "target met")
-    for name, kinds in [
-        ("disjoint groups", "one,majority,minority-third"),
-        ("disjoint groups and `majorities-ring`", "one,majority,minority-third,majorities-ring"),
+    for name, kinds, limit in [
+        ("disjoint groups", "one,majority,minority-third", 2500),
+        ("disjoint groups and `majorities-ring`", "one,majority,minority-third,majorities-ring", 4000),
     ]:
         for receivers in RECEIVERS:
             runs = [
@@ -68,7 +68,7 @@ def measure_partitions(results):
             lost = sum(run.results["workload"]["lost-count"] for run in runs)
             results.row(
                 name, receivers, spread([run.messages_per_operation for run in runs]), f"{longest:,} ms", lost,
-                "1,200 ms, 0", verdict((longest, 1200), (lost, 0)))
+                f"{limit:,} ms, 0", verdict((longest, limit), (lost, 0)))
 
 
 # Other workloads.

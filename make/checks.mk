@@ -60,7 +60,7 @@ design-tests: build
 verdict-tests: build
 	$(with_programs) python3 Tester/Tests/Scripts/Verdicts/table.py | diff Tester/Tests/Scripts/Verdicts/table.txt -
 
-## upgrade-tests: upgrades clusters of eddy-node 0.5.0 one node at a time; builds that version from the git history
+## upgrade-tests: upgrades clusters of eddy-node 0.5.0; builds that version from the git history
 PREVIOUS      = $(SCRATCH)/eddy-0.5.0
 PREVIOUS_NODE = $(PREVIOUS)/.build/release/eddy-node
 .PHONY: upgrade-tests

@@ -34,7 +34,8 @@ import Testing
     let (first, second, delay) = try batches(of: start(["--retransmit", "10000"], values: 7..<10))
     expectContains(first, ",0,7]")
     expectContains(second, "8,9]")
-    expectAtLeast(delay, 200)
+    // A batch leaves a little early, so that it catches the round.
+    expectAtLeast(delay, 187)
   }
 
   @Test func `the end of input flushes the batch`() throws {

@@ -42,7 +42,7 @@ final class CounterCatchUp {
     isChecking = node.now - lastRead <= Self.interest
     guard isChecking else { return }
     node.after(Self.checkInterval) { [unowned self] in check(on: $0) }
-    let unreached = gossip.silentPeers
+    let unreached: [Int] = gossip.star.contacts.filter(\.isSilent).map(\.index)
     if !Set(unreached).isSubset(of: fetched.nodes) {
       backoff.reset()
       fetched.next = .zero

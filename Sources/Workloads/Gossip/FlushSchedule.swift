@@ -16,7 +16,7 @@ struct FlushSchedule {
   private let margin: Duration
   private var (lastRound, lastBatch): (Instant?, Instant?)
   private var (roundDue, batchDue): (Instant?, Instant?)
-  /// When a message would arrive here that the parent sent at its next flush.
+  /// The time of the parent's next flush, plus the latency from there.
   private var parentFlush: Instant?
 
   init(window: Duration) { (self.window, margin) = (window, min(window / 16, .milliseconds(100))) }
@@ -28,7 +28,7 @@ struct FlushSchedule {
 
   /// Notes a message of the parent.
   mutating func note(_ message: GossipMessage, at now: Instant) {
-    parentFlush = message.nextFlush.map { now + $0 }
+    if let delay = message.nextFlush { parentFlush = now + delay }
     if message.isRound { roundDue = now }
   }
 
@@ -65,7 +65,7 @@ struct FlushSchedule {
   private func batchTime(for parent: Peer, after time: Instant) -> Instant {
     guard window > .zero, let roundTrip = parent.retransmit.roundTrip.smoothed, let parentFlush,
       time < parentFlush + window
-    else { return max(time, lastBatch.map { $0 + window } ?? time) }
+    else { return max(time, lastBatch.map { $0 + window - margin } ?? time) }
     let wait: Int = (parentFlush - roundTrip - margin - time).nanoseconds % window.nanoseconds
     return time + .nanoseconds(wait > 0 ? wait : wait + window.nanoseconds)
   }

@@ -4,24 +4,20 @@ import EddyTiming
 extension Gossip {
   /// Handles a message of type `gossip`.
   public func receive(_ line: Message, on node: Node) throws(RPCError) {
-    let source: String = line.source
+    let (source, nodes): (String, Int) = (line.source, node.cluster.count)
     guard let peer = star.peers.first(where: { node.cluster[$0.index] == source }) else {
       guard try membership.accepts(line, from: source, on: node) else { return }
       throw .malformedRequest("gossip comes from the nodes of the cluster")
     }
     guard line.contains("from") else {
-      return membership.reject(
-        source, with: "a version before 0.7.0; stop all nodes to upgrade them", on: node)
+      return membership.reject(source, with: "a version before 0.7.0; upgrade all nodes together", on: node)
     }
     if line.contains("push") {
-      for run in try line.runs(nodes: node.cluster.count) where !membership.rejected.contains(source) {
-        apply(run)
-      }
+      for run in try line.runs(nodes: nodes) where !membership.rejected.contains(source) { apply(run) }
     } else if let whole = line.contains("part") ? try peer.parts.add(line) : line,
       try membership.accepts(whole, from: source, on: node)
     {
-      receive(
-        try GossipMessage(whole, to: incarnation, nodes: node.cluster.count, &log), from: peer, on: node)
+      receive(try GossipMessage(whole, to: incarnation, nodes: nodes, &log), from: peer, on: node)
     }
     flush(on: node)
   }
@@ -36,11 +32,10 @@ extension Gossip {
     }
     // A node that skips a superseded entry never gets it from another peer, so it must get what supersedes the entry too.
     let maySkip: Bool = log.reach(with: message.runs).covers(message.status.has)
-    var hasGap: Bool = false
-    for run in message.runs where run.isSuperseded && !maySkip || !apply(run) { hasGap = true }
+    let applied: Int = message.runs.filter { maySkip || !$0.isSuperseded }.count { apply($0) }
 
     if peer.noteStatus(of: message, at: node.now) {
-      if log.versions.covers(peer.has) { peer.hasDelivered = true }
+      if log.versions.covers(peer.has) { peer.wasCaughtUpWith = true }
       if peer === star.parent { schedule.note(message, at: node.now) }
       if let replicas, !peer.status.isLeaving {
         if replicas.isWaiting(for: peer.has) { journal?.noteConfirmation() }
@@ -50,9 +45,10 @@ extension Gossip {
     if let tree = message.tree, star.givenTree == nil { take(tree, on: node) }
     reroute(at: node.now)
     // A link gets new entries with the next round or batch. Any other peer gets them in the answer.
-    if peer.isBehind || message.asks && !peer.isLink, peer.isReady, peer.lacks(log) {
+    let isDue: Bool = peer.isOwed || message.asks && !peer.isLink
+    if isDue, peer.isReady, peer.lacks(log) {
       sendEntries(to: peer, on: node)
-    } else if message.asks || hasGap {
+    } else if message.asks || applied < message.runs.count {
       send([], to: peer, on: node)
     }
   }

@@ -27,9 +27,9 @@ extension Gossip {
     let waits: Bool = !slice.isComplete || peer.retransmit.roundTrip.smoothed ?? .zero > .seconds(1)
     // An answer shows a loss sooner than the next round or batch, if the link is fast or idle. Late entries need that too.
     let isIdle: Bool = !peer.wasHeard(after: node.now - options.window - .seconds(1))
-    let isUrgent: Bool = isStopping || peer.isLink && (peer.retransmit.isFast || isIdle || peer.isBehind)
+    let isUrgent: Bool = isStopping || peer.isLink && (peer.retransmit.isFast || isIdle || peer.isOwed)
     let needsAnswer: Bool = !slice.runs.isEmpty && (waits || isUrgent)
-    (peer.sent, peer.isBehind) = (slice.reach, !slice.isComplete)
+    (peer.sent, peer.isOwed) = (slice.reach, !slice.isComplete)
     send(slice.runs, to: peer, asks: asks || needsAnswer, isRound: isRound, on: node)
     if waits, needsAnswer { peer.awaited = peer.lastSent }
   }
@@ -37,11 +37,8 @@ extension Gossip {
   /// Asks a peer for an answer. One that is cut off, and has answered lately, gets its entries with the question.
   func ask(_ peer: Peer, on node: Node) {
     let isInTouch: Bool = !peer.isLink && !peer.isAsked && peer.wasHeard(after: node.now - .seconds(3))
-    if isInTouch {
-      sendEntries(to: peer, asks: true, on: node)
-    } else {
-      sendFew(to: peer, asks: true, on: node)
-    }
+    guard isInTouch else { return sendFew(to: peer, asks: true, on: node) }
+    sendEntries(to: peer, asks: true, on: node)
   }
 
   /// Sends the unconfirmed entries if they are few. Many may be waiting in a queue, or the peer may have got them from others.
@@ -49,17 +46,18 @@ extension Gossip {
     let slice: GossipLog.Slice = log.slice(beyond: peer.has, upTo: peer.offer(of: log), room: Self.few)
     let areFew: Bool = slice.isComplete && slice.bytes <= Self.few
     if areFew { peer.sent = slice.reach }
-    peer.isBehind = peer.lacks(log)
+    peer.isOwed = peer.lacks(log)
     send(areFew ? slice.runs : [], to: peer, asks: asks, on: node)
   }
 
   /// Sends one message with this node's status.
   func send(_ runs: [GossipLog.Run], to peer: Peer, asks: Bool = false, isRound: Bool = false, on node: Node)
   {
-    let stamp = Instant(microseconds: max(node.now.microseconds, peer.lastSent.microseconds + 1))
-    var message = GossipMessage(
-      incarnation: incarnation, stamp: stamp, status: status(toward: peer), runs: runs)
-    (message.asks, message.isRound, message.since) = (asks, isRound, peer.lastEchoed?.stamp)
+    let microseconds: Int = max(node.now.nanoseconds / 1000, peer.lastSent.nanoseconds / 1000 + 1)
+    let stamp: Instant = .zero + .microseconds(microseconds)
+    var message = GossipMessage(incarnation: incarnation, stamp: stamp, status: status(toward: peer))
+    (message.runs, message.asks, message.isRound) = (runs, asks, isRound)
+    message.since = peer.lastEchoed?.stamp
     message.echo = peer.latest.map { (peer.incarnation ?? 0, $0.stamp, node.now - $0.arrival) }
     if peer.isLink, peer !== star.parent { message.nextFlush = schedule.nextFlush(star.parent, at: node.now) }
 
@@ -68,11 +66,11 @@ extension Gossip {
     message.write(to: &body, log) { message.status.has[$0] > min(known[$0], peer.has[$0]) }
     if message.since == nil {
       body.field("cluster", membership.hash)
-      // A restarted node gets neither from its clients.
+      // No client tells a restarted node the workload or the tree.
       if let workload { body.field("workload", workload) }
       if let tree = star.givenTree { body.field("tree", tree.parents.map { $0 ?? -1 }) }
     }
-    let lines: [[UInt8]] = Parts.lines(of: body.bytes, id: stamp.microseconds, from: incarnation, budget)
+    let lines: [[UInt8]] = Parts.lines(of: body.bytes, id: microseconds, from: incarnation, budget)
     peer.noteSent(message, as: lines)
     write(lines, to: peer, on: node)
   }

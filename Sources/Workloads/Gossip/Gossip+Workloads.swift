@@ -15,12 +15,9 @@ extension Gossip {
   /// Notes that other entries known here supersede this one, so that it is no longer sent.
   func forget(_ entry: EntryID) { log.forget(entry, isSuperseded: true) }
 
-  var silentPeers: [Int] { star.contacts.filter(\.isSilent).map(\.index).sorted() }
-
   /// Whether this node has nothing to send to the peers that answer, and waits for nothing from them.
   var isSettled: Bool { star.contacts.allSatisfy { $0.isSilent || !$0.lacks(log) && !isWaiting(for: $0) } }
 
-  /// Whether a client waits until another node has one of this node's entries.
   var awaitsReplication: Bool { replicas.map { $0.confirmed[origin] < log.versions[origin] } ?? false }
 
   /// Whether a peer that is running, as far as this node knows, has an entry.

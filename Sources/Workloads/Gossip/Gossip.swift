@@ -1,27 +1,27 @@
 public import EddyNode
 import EddyTiming
 
-/// Spreads each node's entries to all nodes that are connected to it, directly or through others, by two-way links.
+/// Spreads each node's *entries*, such as broadcast values, to all nodes that it can reach, directly or through others.
 ///
 /// Every message has the sender's version vector, as in Scuttlebutt (van Renesse et al., 2008). It confirms what the sender has
 /// received, and shows what it lacks (`Peer`). The rest is three ideas:
 ///
 /// 1. **A fixed star makes it cheap.** The *flush timer* sends each node's *batch* to the hub n0, and the hub's *round* to all
 ///    nodes, once per window (`FlushSchedule`). Large clusters and given topologies use a deeper tree in the same way.
-/// 2. **The retransmit timer repairs losses.** Every 100 ms, it asks the peers whose answers are overdue, and repeats what
-///    they have not confirmed. A peer that still does not answer is *silent* (`RetransmitSchedule`).
-/// 3. **Asking directly makes it right.** The nodes behind a silent link are *cut off* (`Star`). A node sends to each of them
-///    itself, at most once a second, until both have the same entries. That covers a dead hub, partitions and detours.
-///    Nothing is elected: when the link answers again, the star is back.
+/// 2. **The retransmit timer repairs losses.** Every 100 ms, it looks for peers whose confirmation is overdue, and asks them,
+///    with the entries again. A peer that does not answer for half a second is *silent* (`RetransmitSchedule`).
+/// 3. **Asking directly gets around faults.** If the hub is silent, or cannot reach a node, the nodes behind it are *cut off*
+///    (`Star`). A node sends to each of them itself, once a second, until both have the same entries. That covers a dead hub,
+///    partitions and detours. Nothing is elected: when the hub answers again, the star is back.
 ///
 /// Each process publishes at least one empty entry, a *roll call*. Spreading it makes all nodes compare their logs, so a
 /// restart needs no rule of its own. When all vectors are equal, nobody sends anything.
 ///
 /// Read `Log/GossipLog.swift` and `Wire/GossipMessage.swift` first, then this file with `Gossip+Sending.swift` and
-/// `Gossip+Receiving.swift`, and then the four types above. Only this class sends, delivers entries and sets timers.
+/// `Gossip+Receiving.swift`, and then the types in parentheses. Only this class sends, delivers entries and sets timers.
 ///
 /// `GossipInvariants` checks in simulated runs that:
-/// 1. A node knows no more of an origin's entries than the origin has published.
+/// 1. A node knows no more of a process's entries than the process has published.
 /// 2. A peer's process has everything that it is recorded to have.
 /// 3. Another node has every entry that is reported as replicated.
 /// 4. If a node waits for nothing, each peer has had its entries or is silent.
@@ -73,7 +73,7 @@ public final class Gossip {
   var incarnation: Int { log.origins[origin].incarnation }
   var isStopping: Bool { entriesAtStop != nil }
 
-  /// `deliver` is called with each entry once, in an order that differs between nodes.
+  /// `deliver` is called with each entry once, in an order that isUnconfirmed between nodes.
   public convenience init(_ options: Options, deliver: @escaping (RawJSON) -> Void) {
     self.init(options) { _, entry, _ in deliver(entry) }
   }
@@ -113,19 +113,19 @@ public final class Gossip {
     flush(on: node)
   }
 
-  /// Sends the round and the batch if they are due, and otherwise sets the flush timer for them. Every event ends here.
+  /// Sends the round and the batch if they are due, and otherwise sets the flush timer for them. Call it after any change.
   func flush(on node: Node) {
     // With `--ack replicated`, one peer is asked to confirm this node's entries.
-    let witness: Peer? = awaitsReplication ? star.quickestContact(at: node.now) : nil
+    let replica: Peer? = awaitsReplication ? star.quickestContact(at: node.now) : nil
     let children = star.children.lazy.filter(hasNews)
     if schedule.takeRound(for: children, log, at: node.now) {
-      for child in children { sendEntries(to: child, asks: child === witness, isRound: true, on: node) }
+      for child in children { sendEntries(to: child, asks: child === replica, isRound: true, on: node) }
     }
     let parent: Peer? = star.parent.flatMap { hasNews(for: $0) ? $0 : nil }
     if schedule.takeBatch(for: parent, log, at: node.now), let parent { sendEntries(to: parent, on: node) }
     // Clients wait for the answer. Entries that arrive meanwhile share the next message.
-    if options.replicatesAtOnce, let witness, !witness.isAsked, witness.lacks(log) {
-      sendEntries(to: witness, asks: true, on: node)
+    if options.replicatesAtOnce, let replica, !replica.isAsked, replica.lacks(log) {
+      sendEntries(to: replica, asks: true, on: node)
     }
 
     guard schedule.deadline != flushTimer?.due else { return }
@@ -140,8 +140,11 @@ public final class Gossip {
     reroute(at: node.now)
     let due: [Peer] = star.contacts.filter { $0.isDue(at: node.now) }.sorted { $0.lastSent < $1.lastSent }
     for peer in due.prefix(Self.questionsPerTick) { ask(peer, on: node) }
+    let wasCatchingUp: Bool = statusLog.isCatchingUp
     statusLog.noteTick(star, on: node)
-    flush(on: node)
+    if schedule.deadline != nil || awaitsReplication || statusLog.isCatchingUp != wasCatchingUp {
+      flush(on: node)
+    }
   }
 
   /// Finds the peers that are cut off. If they have changed, the links hear of it before the window ends.
@@ -165,8 +168,9 @@ public final class Gossip {
 
   /// Whether this node needs a message from a contact. Entries that only wait for the flush timer are no reason.
   func isWaiting(for peer: Peer) -> Bool {
-    let differs: Bool = peer.has != peer.sent || !log.versions.covers(peer.has)
-    let hasMore: Bool = peer.isLink ? peer.status.isPending || peer.isBehind : peer.lacks(log)
-    return differs || hasMore || isStopping && !peer.knowsOfStop
+    let expectsEntries: Bool = !log.versions.covers(peer.has)
+    let expectsConfirmation: Bool = peer.has != peer.sent || replicas?.isWaiting(for: peer.has) == true
+    let hasMoreToDo: Bool = peer.isLink ? peer.status.isPending || peer.isOwed : peer.lacks(log)
+    return expectsEntries || expectsConfirmation || hasMoreToDo || isStopping && !peer.knowsOfStop
   }
 }

@@ -13,7 +13,7 @@ final class Peer {
 
   let index: Int
   /// The link of the ``Star`` that leads to it.
-  unowned var route: Peer?
+  unowned var route: Peer!
   var retransmit: RetransmitSchedule
 
   // What it has said.
@@ -21,14 +21,14 @@ final class Peer {
   private(set) var latest: (stamp: Instant, arrival: Instant)?
   private(set) var status = GossipMessage.Status()
   /// Whether this node has had all of its entries at some time since it was last silent.
-  var hasDelivered: Bool = false
+  var wasCaughtUpWith: Bool = false
   var parts = Parts()
 
   // What it has been sent.
   /// The entries that it has, or that are on their way.
   var sent = VersionVector()
   /// Whether it lacks entries that should have left already, and so need not wait for the flush timer.
-  var isBehind: Bool = false
+  var isOwed: Bool = false
   /// The stamp of the message whose echo further entries wait for.
   var awaited: Instant?
   /// The bytes of entries in one message. They double with each slice of a backlog that it confirms in time.
@@ -67,7 +67,7 @@ final class Peer {
   func wasHeard(after time: Instant) -> Bool { latest.map { $0.arrival > time } ?? false }
 
   func noteSent(_ message: GossipMessage, as lines: [[UInt8]]) {
-    // Only a message that follows no other unconfirmed entries is of use whenever it arrives.
+    // If earlier entries are unconfirmed, they may be lost, and then repeating this message would not help.
     if lines.count > 1, !message.runs.isEmpty, has.covers(unechoed.last?.reach ?? has) {
       longMessage = (lines, sent)
     }
@@ -78,14 +78,13 @@ final class Peer {
   }
 
   /// Makes the next message independent of all earlier ones.
-  func reintroduce() { (lastEchoed, unechoed, longMessage) = (nil, [], nil) }
+  func reintroduce() { (sent, lastEchoed, unechoed, longMessage) = (has, nil, [], nil) }
 
   /// Starts over if a message is from another process. If that is an earlier process, the next message corrects the mistake.
   func noteSender(of message: GossipMessage, _ log: GossipLog) {
     defer { incarnation = message.incarnation }
     guard incarnation != nil, incarnation != message.incarnation else { return }
-    (latest, status, hasDelivered) = (nil, GossipMessage.Status(), false)
-    (sent, isBehind, awaited) = (VersionVector(), true, nil)
+    (latest, status, wasCaughtUpWith, isOwed, awaited) = (nil, GossipMessage.Status(), false, true, nil)
     retired = log.versions.filter { !log.keepsEntries(of: $0) }
     reintroduce()
   }
@@ -97,7 +96,7 @@ final class Peer {
     (status, latest) = (message.status, (message.stamp, now))
     if message.since != nil { status.has.merge(earlier) }
     sent.merge(has)
-    if let long = longMessage, has.covers(long.reach) { longMessage = nil }
+    if let long = longMessage, has.covers(long.reach) || !has.covers(earlier) { longMessage = nil }
     if let base = lastEchoed, message.echo.map({ $0.stamp < base.stamp }) ?? true { lastEchoed = nil }
     if let echo = message.echo, echo.stamp <= lastSent { note(echo, at: now) }
     return true
@@ -107,16 +106,17 @@ final class Peer {
     if let stamp = awaited, stamp <= echo.stamp {
       (awaited, room) = (nil, isSilent ? Self.rooms.lowerBound : min(2 * room, Self.rooms.upperBound))
     }
-    if isSilent { (isBehind, hasDelivered) = (true, false) }
-    retransmit.noteEcho(of: echo.stamp, after: now - echo.stamp - echo.held)
+    if isSilent { (isOwed, wasCaughtUpWith) = (true, false) }
+    retransmit.noteEcho(of: echo.stamp)
 
     guard let place = unechoed.lastIndex(where: { $0.stamp <= echo.stamp }) else { return }
     let read: Sent = unechoed[place]
     unechoed.removeFirst(place + 1)
-    (lastEchoed, retransmit.waitingSince) = (read, nil)
+    lastEchoed = read
+    retransmit.noteRoundTrip(max(now - echo.stamp - echo.held, .zero))
     guard !has.covers(read.reach) else { return }
     // Entries are lost. The later messages follow the same gap, so their echoes say nothing new.
-    (sent, isBehind) = (has, true)
+    (sent, isOwed) = (has, true)
     for later in unechoed.indices { unechoed[later].reach = has }
   }
 }

@@ -17,9 +17,8 @@ public struct SpanningTree: Equatable, Sendable {
     return SpanningTree(parents: star(middle + 1).parents + leaves)
   }
 
-  /// A tree of shortest paths within a graph. Its root is the node with the shortest distance to its farthest node.
-  ///
-  /// Nodes that the graph does not connect with that node become its children. O(nodes · edges).
+  /// A tree of shortest paths within a graph. Its root is the node with the shortest distance to its farthest node. Nodes that
+  /// the graph does not connect with the root become its children. O(nodes · edges).
   public static func spanning(_ neighbours: [[Int]]) -> SpanningTree {
     let searches = neighbours.indices.map { search(neighbours, from: $0) }
     return SpanningTree(parents: searches.min { (-$0.size, $0.depth) < (-$1.size, $1.depth) }?.parents ?? [])

@@ -33,13 +33,14 @@ struct Star {
     (peers, contacts, unreached) = (links + others.filter { !$0.isLink }, links, [])
   }
 
+  func isCutOff(_ peer: Peer) -> Bool {
+    peer.route.isSilent || peer.route.status.unreached.contains(peer.index)
+  }
+
   /// Finds the peers that are cut off, and returns whether they have changed. A stopping node sends to all peers.
   mutating func update(isStopping: Bool) -> Bool {
     let isHealthy: Bool = links.allSatisfy { !$0.isSilent && $0.status.unreached.isEmpty }
     if isHealthy, unreached.isEmpty, !isStopping { return false }
-    func isCutOff(_ peer: Peer) -> Bool {
-      peer.route.map { $0.isSilent || $0.status.unreached.contains(peer.index) } ?? false
-    }
     let before: [Peer] = unreached
     unreached = peers.filter(isCutOff)
     contacts = peers.filter { $0.isLink || isStopping || isCutOff($0) }
@@ -49,7 +50,7 @@ struct Star {
     return !before.elementsEqual(unreached, by: ===)
   }
 
-  /// The nodes that a link would reach through this node, and has to send to itself.
+  /// The nodes that a link would reach through this node, and now has to contact directly.
   func unreached(toward link: Peer) -> [Int] { unreached.filter { $0.route !== link }.map(\.index) }
 
   /// Whether a node that a link reaches through this one, and that is not cut off, may lack entries of the log.
@@ -62,9 +63,7 @@ struct Star {
   /// The contact that is likely to confirm an entry first.
   func quickestContact(at now: Instant) -> Peer? {
     func delay(_ peer: Peer) -> Duration {
-      max(
-        peer.retransmit.roundTrip.smoothed ?? .seconds(1),
-        now - (peer.retransmit.questions?.lowerBound ?? now))
+      max(peer.retransmit.roundTrip.smoothed ?? .seconds(1), peer.retransmit.timeWithoutAnswer(at: now))
     }
     let usable = contacts.lazy.filter { !$0.isSilent && !$0.status.isLeaving }
     return usable.first { $0 === parent } ?? usable.min { delay($0) < delay($1) }

@@ -180,7 +180,7 @@ import Testing
       nemesisInterval: .seconds(1), seed: 42)
     let makeHandler = try require(try HandlerRegistry.factory("broadcast", arguments: []))
     let outcome = try require(SimulationPlan(options).run { _ in makeHandler() })
-    expectEqual(outcome.digest, 5_014_911_526_568_145_342)
+    expectEqual(outcome.digest, 11_151_127_171_240_454_338)
   }
 
   @Test(arguments: HandlerRegistry.all.map { $0.workload }.prefix(3))

@@ -15,15 +15,15 @@ import Testing
       has: log.versions, isPending: true, unreached: [0, 2], isCatchingUp: true, isLeaving: true)
     let origin = Origin(node: 0, incarnation: 5)
     let message = GossipMessage(
-      incarnation: 7, stamp: Instant(microseconds: 123_456), status: status,
+      incarnation: 7, stamp: .zero + .microseconds(123_456), status: status,
       runs: [
         .init(origin: origin, first: 2, count: 2, values: [RawJSON(17), RawJSON(19)]),
         .init(origin: origin, first: 4, count: 3, isSuperseded: true),
         .init(origin: origin, first: 7, count: 1, values: [RawJSON(23)]),
         .init(origin: origin, first: 8, count: 1),
       ],
-      echo: (9, Instant(microseconds: 99), .microseconds(5)), asks: true, isRound: true,
-      nextFlush: .milliseconds(350), since: Instant(microseconds: 88))
+      echo: (9, .zero + .microseconds(99), .microseconds(5)), asks: true, isRound: true,
+      nextFlush: .milliseconds(350), since: .zero + .microseconds(88))
     var writer = JSONWriter()
     writer.object {
       $0.field("src", "n1")

@@ -1,9 +1,11 @@
+import EddyNetwork
 import EddyNode
 import EddySimulation
 import EddyTiming
-import EddyWorkloads
 import TestSupport
 import Testing
+
+@testable import EddyWorkloads
 
 /// Scenes in which values were once lost, played to one node by a test that is all of its peers.
 @Suite(.threaded) struct GossipRegressionTests {
@@ -44,6 +46,71 @@ import Testing
     while node.take("gossip") != nil {}
     node.advance(by: .seconds(1))
     #expect(try #require(node.take("gossip")).contains("tree"))
+  }
+
+  @Test func aLongMessageAfterALossAndANewTreeIsNotRepeatedForever() throws {
+    let factory = try Subject("broadcast --topology given --retransmit 1000").factory()
+    let cluster = Simulation(
+      nodes: 2, seed: 1, latency: Latency(mean: 1), maximumLineLength: 1000, handler: factory)
+    cluster.advance(by: .milliseconds(3200))
+    cluster.partition([[0]])
+    try cluster.request("n1", "broadcast", ["message": 1])
+    for node in cluster.nodes {
+      try cluster.request(node, "topology", ["topology": ["n0": ["n1"], "n1": ["n0"]]])
+    }
+    for number in 0..<5 {
+      try cluster.request("n1", "broadcast", ["message": longValue(number, length: 600)])
+    }
+    cluster.advance(by: .milliseconds(300))
+    cluster.heal()
+    expectLess(cluster.traffic { cluster.advance(by: .seconds(4)) }.count, 200)
+    try expectEqual(cluster.request("n0", "read")["messages"]?.listed.count, 6)
+  }
+
+  @Test func aPeerWhoseVectorHasShrunkDoesNotGetALongMessageAgain() throws {
+    var log = GossipLog()
+    _ = log.append(.null, origin: log.index(of: Origin(node: 0, incarnation: 1)))
+    let peer = Peer(index: 1, RetransmitSchedule(options: .init(window: .zero), clusterSize: 2))
+    func message(_ stamp: Int, has: VersionVector) -> GossipMessage {
+      GossipMessage(incarnation: 7, stamp: .zero + .microseconds(stamp), status: .init(has: has))
+    }
+    _ = peer.noteStatus(of: message(1, has: log.versions), at: .zero)
+    _ = log.append(.null, origin: 0)
+    var long = message(1, has: log.versions)
+    (long.runs, peer.sent) = (log.slice(beyond: peer.has).runs, log.versions)
+    peer.noteSent(long, as: [[1], [2]])
+    expectNotNil(peer.longMessage)
+    _ = peer.noteStatus(of: message(2, has: VersionVector()), at: .zero)
+    expectNil(peer.longMessage)
+  }
+
+  @Test func aLongPauseDoesNotDelayTheDetourAroundADeadHub() throws {
+    let cluster = Simulation(nodes: 3, seed: 1) { Broadcast() }
+    cluster.advance(by: .seconds(10))
+    try cluster.request("n1", "broadcast", ["message": 1])
+    cluster.pause(1)
+    cluster.advance(by: .seconds(1))
+    cluster.kill(0)
+    cluster.advance(by: .seconds(60))
+    cluster.resume(1)
+    try cluster.request("n1", "broadcast", ["message": 2])
+    cluster.advance(by: .seconds(8))
+    try expectEqual(cluster.request("n2", "read")["messages"], [1, 2])
+  }
+
+  @Test func aValueThatOnlyAStoppingHubHasConfirmedIsConfirmedByAnotherPeer() throws {
+    let cluster = Simulation(nodes: 3, seed: 1, latency: Latency(mean: 5)) {
+      Broadcast(.init(acknowledgement: .replicated))
+    }
+    cluster.advance(by: .seconds(5))
+    cluster.drop(from: 0, to: 1)
+    let request = cluster.post("n1", "broadcast", ["message": 1])
+    cluster.advance(by: .milliseconds(50))
+    cluster.heal()
+    cluster.stop(0)
+    cluster.advance(by: .seconds(4))
+    expectEqual(cluster.reply(to: request)?.type, "broadcast_ok")
+    try cluster.request("n2", "broadcast", ["message": 1])
   }
 
   /// n0 publishes 2 while it is given its own entry 1.

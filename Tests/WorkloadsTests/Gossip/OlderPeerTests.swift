@@ -4,7 +4,7 @@ import EddyWorkloads
 import TestSupport
 import Testing
 
-/// Peers of versions before 0.7.0. `make upgrade-tests` runs the real programs.
+/// Peers of versions before 0.7.0.
 @Suite(.threaded) struct OlderPeerTests {
   @Test(
     arguments: [
@@ -22,7 +22,7 @@ import Testing
     node.receive("gossip", ["push": true, "entries": [[1, 7, 0, "old"]]], from: "n1")
     let log = node.node.takeLog().filter { $0.hasPrefix("error") }
     try requireEqual(log.count, 1)
-    expectContains(log[0], "stop all nodes to upgrade them")
+    expectContains(log[0], "upgrade all nodes together")
     expectNil(node.take("gossip"))
     ScriptedPeer("n1", incarnation: 8).say(["has": [1, 8, 1], "entries": [[1, 8, 0, "new"]]], to: node)
     node.receive("read")

@@ -33,6 +33,19 @@ import Testing
     }
   }
 
+  @Test func `a dead peer is not back because the hub has restarted`() throws {
+    let subject: Subject = "broadcast"
+    let cluster = try subject.cluster()
+    cluster.kill(2)
+    try subject.add(0, at: 1, cluster)
+    cluster.advance(by: .seconds(10))
+    cluster.restart(0)
+    cluster.advance(by: .seconds(10))
+    expectEqual(
+      events(cluster.log.filter { $0.node == 1 }.map(\.text)).filter { $0.hasSuffix("n2") },
+      ["a peer is silent peer=n2"])
+  }
+
   @Test(.slowInDebugBuilds) func `a node has not caught up before its hub has`() throws {
     let subject: Subject = "broadcast"
     let cluster = try subject.cluster()

@@ -1,9 +1,6 @@
 import EddyNode
 
 /// The disk of the built-in workloads that keep their data in the log.
-///
-/// A reply waits until the whole log is durable, also the reply to a read: a client must not see a value that a power loss
-/// can still take back.
 extension Gossip {
   /// Starts with the entries on the node's disk, if the node has one. Stops the node if the disk is not its own.
   func start(on node: Node, storing content: String) {
@@ -28,8 +25,8 @@ extension Gossip {
     if let journal, isUpdate || !journal.isDurable(log) { try journal.checkRoom() }
   }
 
-  /// Runs `reply` when all entries known now are durable; at once on a node without a disk. Every read and update
-  /// passes here, so it also announces a new process.
+  /// Runs `reply` when all entries known now are durable, so that no client sees what a power loss can take back. Every read and
+  /// update passes here, so it also announces a new process.
   func whenDurable(_ request: Message, on node: Node, _ reply: @escaping (Node) -> Void) {
     defer { announce(on: node) }
     guard let journal, !journal.isDurable(log) else { return reply(node) }

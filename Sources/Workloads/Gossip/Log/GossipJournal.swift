@@ -11,7 +11,7 @@ import EddyNode
 /// A record is the difference between two states of the log, so it holds the entries that supersede its forgotten ones. With
 /// `--ack replicated`, the field `unconfirmed` of the last record lists the node's own entries that no peer had yet.
 final class GossipJournal {
-  private static let format = "eddy-gossip-1"
+  private static let format: String = "eddy-gossip-1"
   /// The bytes of records after which a snapshot is taken, unless the last snapshot is longer.
   private static let snapshotInterval = 1 << 20
 
@@ -93,7 +93,7 @@ final class GossipJournal {
     guard disk.written < revision(of: log), disk.failure == nil else { return }
     var writer = JSONWriter()
     if let snapshot = length.snapshot, length.records < max(Self.snapshotInterval, snapshot) {
-      writer.object { write(log, beyond: written, to: &$0, on: node) }
+      writer.object { write(log, beyond: written, to: &$0, of: node.index) }
       disk.append(writer.bytes)
       length.records += writer.count
     } else {
@@ -102,7 +102,7 @@ final class GossipJournal {
         $0.field("content", content)
         $0.field("node", node.id)
         $0.field("nodes", node.cluster)
-        write(log, beyond: VersionVector(), to: &$0, on: node)
+        write(log, beyond: VersionVector(), to: &$0, of: node.index)
       }
       disk.replaceAll(snapshot: writer.bytes)
       length = (writer.count, 0)
@@ -111,13 +111,12 @@ final class GossipJournal {
     disk.sync(through: revision(of: log))
   }
 
-  private func write(
-    _ log: GossipLog, beyond known: VersionVector, to record: inout JSONWriter, on node: Node
-  ) {
+  private func write(_ log: GossipLog, beyond known: VersionVector, to record: inout JSONWriter, of node: Int)
+  {
     log.slice(beyond: known).runs.write(to: &record)
     guard let confirmed = replicas?.confirmed else { return }
     let own: [[Int]] = log.origins.enumerated().compactMap { index, origin in
-      guard origin.node == node.index, confirmed[index] < log.versions[index] else { return nil }
+      guard origin.node == node, confirmed[index] < log.versions[index] else { return nil }
       return [origin.node, origin.incarnation, confirmed[index], log.versions[index]]
     }
     record.field("unconfirmed", own)

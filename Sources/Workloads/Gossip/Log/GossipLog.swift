@@ -46,11 +46,9 @@ struct GossipLog {
   /// The valid entry numbers and lengths of runs: no sum of two overflows.
   static let numbers: Range<Int> = 0..<(1 << 50)
 
-  /// By local index, like the logs and the vectors.
   private(set) var origins: [Origin] = []
   private var logs: [OriginLog] = []
   private var indices: [Origin: Int] = [:]
-
   /// The number of entries of each origin that are known here.
   private(set) var versions = VersionVector()
   /// Grows whenever an entry becomes known, also a forgotten one.
@@ -94,7 +92,7 @@ struct GossipLog {
     logs[id.origin].forgotten.insert(id.number)
     guard logs[id.origin].forgotten.count > logs[id.origin].entries.count / 2 else { return }
     let forgotten: Set<Int> = logs[id.origin].forgotten
-    logs[id.origin].entries.removeAll { forgotten.contains($0.number) }
+    logs[id.origin].entries = logs[id.origin].entries.filter { !forgotten.contains($0.number) }
     logs[id.origin].forgotten = []
   }
 

@@ -7,7 +7,7 @@ struct GossipMessage {
     var has = VersionVector()
     /// Whether nodes that the receiver reaches through the sender may lack some of those entries.
     var isPending: Bool = false
-    /// The nodes that the receiver cannot reach through the sender.
+    /// The nodes that the sender cannot reach for the receiver.
     var unreached: [Int] = []
     var isCatchingUp: Bool = false
     /// Whether the sender is stopping, and will not keep what it confirms.
@@ -41,7 +41,7 @@ extension GossipMessage {
   /// Checks every number, so that no message can make a node trap. Drops an echo of another process than `receiver`.
   init(_ message: Message, to receiver: Int, nodes: Int, _ log: inout GossipLog) throws(RPCError) {
     incarnation = try message.integer("from", in: Origin.incarnations)
-    stamp = Instant(microseconds: try message.integer("at", in: Self.times))
+    stamp = .zero + .microseconds(try message.integer("at", in: Self.times))
     runs = try message.runs(nodes: nodes)
     (asks, isRound) = (message.contains("ask"), message.contains("round"))
     status = Status(
@@ -56,13 +56,13 @@ extension GossipMessage {
       status.has.raise(log.index(of: origin), to: counts[start + 2])
     }
     if message.contains("since") {
-      since = Instant(microseconds: try message.integer("since", in: Self.times))
+      since = .zero + .microseconds(try message.integer("since", in: Self.times))
     }
     if message.contains("next") { nextFlush = .microseconds(try message.integer("next", in: Self.delays)) }
     if message.contains("unreached") { status.unreached = try message.value("unreached", as: [Int].self) }
     if message.contains("echo") {
       let parts: [Int] = try message.integers("echo", in: [Origin.incarnations, Self.times, Self.delays])
-      echo = parts[0] == receiver ? (receiver, Instant(microseconds: parts[1]), .microseconds(parts[2])) : nil
+      echo = parts[0] == receiver ? (receiver, .zero + .microseconds(parts[1]), .microseconds(parts[2])) : nil
     }
     if message.contains("tree") {
       tree = SpanningTree(parents: try message.value("tree", as: [Int].self).map { $0 < 0 ? nil : $0 })
@@ -72,11 +72,11 @@ extension GossipMessage {
 
   func write(to body: inout JSONWriter, _ log: GossipLog, listing isListed: (_ origin: Int) -> Bool) {
     body.field("from", incarnation)
-    body.field("at", stamp.microseconds)
+    body.field("at", stamp.nanoseconds / 1000)
     if let echo {
-      body.field("echo", [echo.incarnation, echo.stamp.microseconds, echo.held.nanoseconds / 1000])
+      body.field("echo", [echo.incarnation, echo.stamp.nanoseconds / 1000, echo.held.nanoseconds / 1000])
     }
-    if let since { body.field("since", since.microseconds) }
+    if let since { body.field("since", since.nanoseconds / 1000) }
     var counts: [Int] = []
     for (index, origin) in log.origins.enumerated() where isListed(index) {
       counts += [origin.node, origin.incarnation, status.has[index]]
@@ -91,10 +91,4 @@ extension GossipMessage {
     if status.isLeaving { body.field("leaving", true) }
     runs.write(to: &body)
   }
-}
-
-extension Instant {
-  init(microseconds: Int) { self.init(nanoseconds: microseconds * 1000) }
-
-  var microseconds: Int { nanoseconds / 1000 }
 }

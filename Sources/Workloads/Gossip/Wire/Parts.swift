@@ -1,8 +1,6 @@
 import EddyNode
 
 /// Cuts a message that is longer than a line into parts, and joins those of a peer.
-///
-///     {"type": "gossip", "from": 82, "part": [ID, INDEX, COUNT], "data": "ImhhcyI6W1sxNjks"}
 struct Parts {
   /// The bytes of a line beside the names and the fields of its body, with what a network may add.
   private static let frame: Int = 96

@@ -4,14 +4,9 @@ import EddyNode
 extension Message {
   /// The runs of the fields `entries` and `forgotten`, those of one origin in their order.
   func runs(nodes: Int) throws(RPCError) -> [GossipLog.Run] {
-    var runs = contains("entries") ? try readRuns(areForgotten: false) : []
-    if contains("forgotten") {
-      runs += try readRuns(areForgotten: true)
-      // A run of forgotten entries may belong between two runs of entries.
-      runs.sort {
-        ($0.origin.node, $0.origin.incarnation, $0.first) < ($1.origin.node, $1.origin.incarnation, $1.first)
-      }
-    }
+    var runs: [GossipLog.Run] = try readRuns(areForgotten: false) + readRuns(areForgotten: true)
+    // A run of forgotten entries may belong between two runs of entries.
+    if contains("forgotten") { runs.sort { $0.first < $1.first } }
     for run in runs {
       let isInRange = GossipLog.numbers.contains(run.first) && GossipLog.numbers.contains(run.count)
       guard isInRange, run.origin.isValid(nodes: nodes) else { throw Self.outOfRange("entries") }
@@ -24,7 +19,8 @@ extension Message {
   }
 
   private func readRuns(areForgotten: Bool) throws(RPCError) -> [GossipLog.Run] {
-    try array(areForgotten ? "forgotten" : "entries") { reader throws(JSONError) in
+    guard contains(areForgotten ? "forgotten" : "entries") else { return [] }
+    return try array(areForgotten ? "forgotten" : "entries") { reader throws(JSONError) in
       try reader.beginArray()
       let numbers = try reader.readNextIntegers(areForgotten ? 4 : 3)
       let origin = Origin(node: numbers[0], incarnation: numbers[1])

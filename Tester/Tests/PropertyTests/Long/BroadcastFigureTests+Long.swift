@@ -20,7 +20,7 @@ extension BroadcastFigureTests {
       try suite.aWindowOf400MeetsChallenge3dWithFewerMessages(seed: seed)
     }
 
-    @Test(arguments: UInt64(1)...20, [0, 150])
+    @Test(arguments: UInt64(1)...25, [0, 150])
     func `the default meets challenge 3d on a busy machine too`(seed: UInt64, stalls: Int) throws {
       try suite.`the default meets challenge 3d on a busy machine too`(
         seed: seed, stalls: stalls, seconds: 20)

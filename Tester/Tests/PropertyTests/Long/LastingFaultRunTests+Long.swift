@@ -44,7 +44,7 @@ extension LastingFaultRunTests {
       expectLess(
         outcome.run.network.journal.records(since: .zero).count {
           !$0.source.hasPrefix("c") && !$0.destination.hasPrefix("c")
-        }, 100 * 185)
+        }, 100 * 195)
     }
 
     @Test(

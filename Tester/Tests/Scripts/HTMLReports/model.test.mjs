@@ -283,7 +283,7 @@ function gossipLabel(fields) {
 }
 
 test("built-in gossip is labelled with its entries and no other number", () => {
-  const state = { incarnation: 169, at: 0, has: [0, 169, 1] };
+  const state = { from: 169, at: 0, has: [0, 169, 1] };
   assert.equal(gossipLabel({ ...state, forgotten: [[0, 169, 0, 1]] }), "gossip");
   assert.equal(gossipLabel(state), "gossip");
   assert.equal(gossipLabel({ ...state, entries: [[0, 2, 0, 36, 37], [1, 2, 0, 38]] }), "gossip 36, 37, 38");

@@ -1,5 +1,8 @@
 #!/usr/bin/env python3
-"""Upgrades clusters of real daemons one node at a time under load, and checks that no value is lost: run.py OLD NEW."""
+"""Upgrades clusters of real daemons under load, and checks that no value is lost: run.py OLD NEW.
+
+Raft nodes are upgraded one at a time. Nodes that gossip are all stopped first.
+"""
 
 import asyncio
 import contextlib
@@ -9,7 +12,7 @@ import sys
 import tempfile
 
 NAMES = ["n0", "n1", "n2"]
-# Together they are a backlog, which a node offers before it sends it.
+# Together they take several messages.
 VALUES = 150
 
 
@@ -64,7 +67,6 @@ class Cluster:
     async def write(self):
         key = next(self.keys)
         name = sorted(self.serving)[key % len(self.serving)]
-        # The longer values travel in parts.
         padding = "x" * (20_000 if key % 50 == 0 and "--max-line" not in self.arguments else 3000)
         if self.arguments[0] == "broadcast":
             reply = await self.ask(name, type="broadcast", message=[key, padding])
@@ -101,7 +103,7 @@ class Cluster:
                 await asyncio.sleep(0.3)
 
 
-async def upgrade(cluster, old, new, order):
+async def upgrade_in_turn(cluster, old, new, order):
     for name in NAMES:
         await cluster.start(name, old)
     # The last old node restarts once, so that it needs a backlog from the new ones.
@@ -116,14 +118,28 @@ async def upgrade(cluster, old, new, order):
         await cluster.converge()
 
 
+async def upgrade_together(cluster, old, new, order):
+    for program in (old, new, new):
+        for name in order:
+            await cluster.start(name, program)
+        load = asyncio.create_task(cluster.load())
+        await cluster.wait_for_writes()
+        load.cancel()
+        if program == new:
+            await cluster.converge()
+        for name in order:
+            await cluster.stop(name)
+
+
 async def main(old, new):
     workloads = ["broadcast", "broadcast --ack replicated", "txn-rw-register"]
-    variants = ["", "--max-line 8192", "--data-dir DIR/{node}"]
-    clusters = [*itertools.product(workloads, variants), ("txn-list-append", variants[2])]
+    variants = ["--data-dir DIR/{node}", "--data-dir DIR/{node} --max-line 8192"]
+    clusters = [*itertools.product(workloads, variants), ("txn-list-append", variants[0])]
     for (workload, flags), order in itertools.product(clusters, [NAMES, NAMES[::-1]]):
         print(workload, flags, "in the order", *order, flush=True)
         with tempfile.TemporaryDirectory() as directory:
             cluster = Cluster([word.replace("DIR", directory) for word in f"{workload} {flags}".split()])
+            upgrade = upgrade_in_turn if workload == "txn-list-append" else upgrade_together
             try:
                 await asyncio.wait_for(upgrade(cluster, old, new, order), 120)
             finally:

@@ -46,7 +46,7 @@ function valueOf(body, about = undefined) {
     // The type of a segment between sockets describes its content already.
     if (content.tcp !== undefined) return "";
     // Built-in gossip has values only in `entries`, whose rows are [node, incarnation, first number, values…].
-    const rows = content.type === "gossip" && ((content.has || content.counts) && "incarnation" in content ? content.entries ?? [] : content.push && content.entries);
+    const rows = content.type === "gossip" && ((content.has || content.counts) && "at" in content ? content.entries ?? [] : content.push && content.entries);
     if (Array.isArray(rows) && rows.every((row) => Array.isArray(row) && row.length > 3)) {
       const values = rows.flatMap((row) => row.slice(3)).map((value) => JSON.stringify(value));
       return values.length > 1 && values.includes(about) ? `with ${about}` : values.join(", ");
