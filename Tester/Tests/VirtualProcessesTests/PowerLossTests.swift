@@ -66,6 +66,48 @@ extension ProgramTests {
       }
     }
 
+    @Test(arguments: ["fsync(f)", "fdatasync(f)", "syncfs(f)"])
+    func aDescriptorWithOPathSyncsNothing(call: String) throws {
+      let run = try DiskRun(DiskConditions(isStrict: true), setup: Self.setup)
+      run.run(
+        """
+        import ctypes
+        libc = ctypes.CDLL(None, use_errno=True)
+        put('a', b'1'); put('b', b'')
+        """)
+      for name in ["a", "."] {
+        let calls = "f = open('\(name)', O_PATH); print(libc.\(call), errno.errorcode[ctypes.get_errno()])"
+        expectEqual(run.run(calls), ["-1 EBADF"])
+      }
+      run.order(.cutPower)
+      expectEqual(run.tree, "a=old d/")
+    }
+
+    /// 0x20 is `RWF_NOAPPEND`.
+    @Test func anOverwriteThroughAnAppendingDescriptorIsLost() throws {
+      let run = try DiskRun(setup: Self.setup)
+      run.run("result(pwritev, open('a', O_WRONLY | O_APPEND), [b'n'], 0, 0x20)")
+      run.order(.cutPower)
+      expectEqual(run.tree, "a=old d/")
+    }
+
+    @Test(arguments: [("O_RDWR", "a=nld d/"), ("O_RDONLY", "a=old d/")], [false, true])
+    func aReadOnlyMappingSyncsAFileThatWasOpenedForWriting(row: (String, String), isMappedTwice: Bool) throws
+    {
+      let run = try DiskRun(setup: Self.setup)
+      if isMappedTwice { run.run("other = mmap.mmap(open('a', O_RDWR), 3)") }
+      let calls = """
+        from ctypes import CDLL, c_void_p
+        libc = CDLL(None); libc.mmap.restype = c_void_p
+        address = libc.mmap(None, 3, mmap.PROT_READ, mmap.MAP_SHARED, open('a', \(row.0)), c_void_p(0))
+        put('a', b'n', 0)
+        print(libc.msync(c_void_p(address), 3, 4))
+        """
+      expectEqual(run.run(calls), ["0"])
+      run.order(.cutPower)
+      expectEqual(run.tree, row.1)
+    }
+
     @Test func aKillLosesNothingUnlessItIsALossOfPower() throws {
       for (conditions, expected) in [
         (DiskConditions(), "a=old1 d/"), (DiskConditions(faults: [.lose]), "a=old d/"),

@@ -13,6 +13,15 @@ extension DiskHost {
     withDuplicate(of: fd, in: process, FileStatus.init(of:)) ?? nil
   }
 
+  /// Nil if Linux rejects a sync of the descriptor at once: it is no file or directory, or was opened with `O_PATH`.
+  func syncableFile(_ fd: Int32, in process: VirtualProcess) -> FileStatus? {
+    withDuplicate(of: fd, in: process) { duplicate in
+      guard let status = FileStatus(of: duplicate), status.isRegular || status.isDirectory else { return nil }
+      var position: Int64 = 0
+      return FileCall.OpenFlags(eddy_disk_position(duplicate, &position)).isOnlyPath ? nil : status
+    } ?? nil
+  }
+
   /// Nil unless the descriptor is a regular file that is open for writing.
   func writableFile(_ fd: Int32, in process: VirtualProcess) -> FileStatus? {
     withDuplicate(of: fd, in: process) { duplicate in

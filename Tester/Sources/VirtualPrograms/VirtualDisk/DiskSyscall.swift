@@ -16,6 +16,17 @@ extension ProgramDisk {
     return faults.mayErr ? use.union(.mayFail) : use
   }
 
+  /// The name of the open file of a call, if the file is on the disk and has one. It is a path in the service, or else below the
+  /// node's directory.
+  package func nameOfOpenFile(in call: FileCall, of process: VirtualProcess) -> String? {
+    guard let descriptor = call.descriptor,
+      let status = FileStatus(
+        OpenDescriptor(process: process.id, descriptor: descriptor).path, followsLink: true),
+      status.isRegular, status.links > 0
+    else { return nil }
+    return tree[status.id]?.place?.title
+  }
+
   /// Takes the result of a call that the disk has observed or rewritten. The call may still be delayed, and may fail.
   package func returned(_ result: Int) -> Decision { observer.take()?(result) ?? .passThrough }
 }
@@ -73,7 +84,7 @@ struct DiskSyscall {
       guard let (file, _) = file(at: holder(fd).path) else { return [] }
       return !mode.punchesHole && disk.unreserved(range, in: file) != nil ? [.touches, .allocates] : .touches
     case .sync(let fd?, let number):
-      guard let status = host.status(of: fd, in: thread.process), disk.tree[status.id] != nil else {
+      guard let status = host.syncableFile(fd, in: thread.process), disk.tree[status.id] != nil else {
         return []
       }
       return number == .syncfs ? .touches : [.touches, .syncs]
@@ -113,12 +124,17 @@ extension DiskSyscall {
     return (file, Int(status.size))
   }
 
+  /// The file that msync(2) syncs. A mapping counts if it is shared and its file was opened for writing, even if the mapping
+  /// itself is read-only (`VM_SHARED` in Linux's mm/mmap.c and mm/msync.c).
   private func mappedFile(at address: UInt64) -> (Inode, offset: Int)? {
+    var place = eddy_shared_place()
+    guard eddy_memory_shared_place(thread.process.id, address, &place) == 1, place.may_write else {
+      return nil
+    }
     // Only the inode is compared, because /proc/PID/maps shows another device for an overlay.
-    guard let location = host.sharedLocation(of: address, of: thread.process),
-      let file = disk.mapped.first(where: { $0.status.inode == location.inode })
-    else { return nil }
-    return (file, Int(location.offset))
+    func isMapped(_ file: Inode) -> Bool { file.status.isRegular && file.status.inode == place.file }
+    let file: Inode? = disk.mapped.first(where: isMapped) ?? disk.journal.unsynced.first(where: isMapped)
+    return file.map { ($0, Int(place.offset)) }
   }
 
   /// The part of a file of the disk that a write changes, and the size that the file has.
@@ -135,7 +151,7 @@ extension DiskSyscall {
     }
     guard case (let file, let size, let flags)?? = found, write.count > 0, position >= 0, flags.isWritable
     else { return nil }
-    let start = flags.appends ? size : write.offset ?? Int(position)
+    let start = flags.appends && !write.ignoresAppend ? size : write.offset ?? Int(position)
     return (file, start..<start + write.count, size, flags)
   }
 
@@ -253,10 +269,7 @@ extension DiskSyscall {
 
   private func sync(_ descriptor: Int32?, _ number: SyscallNumber) -> Decision {
     guard let descriptor else { return disk.sync(nil).decision() }
-    // For anything but a file, Linux returns the error at once.
-    guard case let status?? = host.withDuplicate(of: descriptor, in: thread.process, FileStatus.init(of:)),
-      status.isRegular || status.isDirectory
-    else { return .passThrough }
+    guard let status = host.syncableFile(descriptor, in: thread.process) else { return .passThrough }
     guard let inode = disk.tree[status.id] else {
       guard number != .syncfs else { return disk.sync(nil).decision() }
       return .emulate(0)

@@ -118,7 +118,12 @@ int32_t eddy_memory_shared_place(int32_t process, uint64_t address, eddy_shared_
     }
     if (address < start || address >= end) continue;
     if (permissions[3] == 's') {
-      *place = (eddy_shared_place){makedev(major, minor), inode, offset + (address - start)};
+      // The mode of the link is that of the open file.
+      char link[96];
+      snprintf(link, sizeof link, "/proc/%d/map_files/%" PRIx64 "-%" PRIx64, process, start, end);
+      struct stat status;
+      bool may_write = permissions[1] == 'w' || (lstat(link, &status) == 0 && (status.st_mode & S_IWUSR) != 0);
+      *place = (eddy_shared_place){makedev(major, minor), inode, offset + (address - start), may_write};
       result = 1;
     }
     break;

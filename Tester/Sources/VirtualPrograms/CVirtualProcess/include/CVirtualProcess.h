@@ -215,6 +215,8 @@ int64_t eddy_memory_write(int32_t process, uint64_t address, const void *buffer,
 /// A place in a mapped file or shared memory: the device, the inode and the offset in bytes.
 typedef struct {
   uint64_t device, file, offset;
+  /// Whether the file was opened for writing.
+  bool may_write;
 } eddy_shared_place;
 
 /// Finds what is mapped at the address. Returns 1 if other processes may share it, 0 if the memory is the process's own.

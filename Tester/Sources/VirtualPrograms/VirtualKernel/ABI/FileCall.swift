@@ -24,6 +24,7 @@ package enum FileCall {
     package var syncsMetadata: Bool { has(O_SYNC) }
     package var isDirect: Bool { has(O_DIRECT) }
     package var isTemporary: Bool { has(O_TMPFILE) }
+    package var isOnlyPath: Bool { has(O_PATH) }
   }
 
   package struct Write {
@@ -33,6 +34,8 @@ package enum FileCall {
     package var offset: Int?
     /// The flags of open(2) that pwritev2(2) adds for this call.
     package var flags: Int32 = 0
+    /// Whether pwritev2(2) overrides the descriptor's `O_APPEND`.
+    package var ignoresAppend: Bool = false
     /// Whether the data comes from another descriptor, which may have fewer bytes.
     package var isCopy = false
   }
@@ -68,6 +71,15 @@ package enum FileCall {
   /// The offsets and sizes that the model accepts. No file system has larger files.
   private static let offsetLimit: UInt64 = 1 << 61
   private static let pageSize: UInt64 = 4096
+
+  /// The descriptor of the file that it changes or syncs; nil if it takes none.
+  package var descriptor: Int32? {
+    switch self {
+    case .write(let write): write.fd
+    case .ftruncate(let fd, _), .fallocate(let fd, _, _), .sync(let fd?, _): fd
+    default: nil
+    }
+  }
 
   /// Nil for other calls, and for arguments that Linux rejects.
   package init?(_ call: Syscall, _ host: any HostKernel, _ process: VirtualProcess) {
@@ -154,6 +166,7 @@ package enum FileCall {
     where call.int(5) & bit != 0 {
       write.flags |= flag
     }
+    write.ignoresAppend = call.int(5) & RWF_NOAPPEND != 0
     return write
   }
 }

@@ -15,6 +15,7 @@ let O_DSYNC: Int32 = 0o10000
 let O_DIRECT: Int32 = 0o40000
 let O_DIRECTORY: Int32 = 0o200000
 let O_SYNC: Int32 = 0o4010000
+let O_PATH: Int32 = 0o10000000
 let O_TMPFILE: Int32 = 0o20200000
 
 // stat(2) and utimensat(2)
@@ -30,6 +31,7 @@ let UTIME_OMIT: Int = 0x3FFF_FFFE
 let RWF_DSYNC: Int32 = 0x2
 let RWF_SYNC: Int32 = 0x4
 let RWF_APPEND: Int32 = 0x10
+let RWF_NOAPPEND: Int32 = 0x20
 
 // fallocate(2)
 let FALLOC_FL_KEEP_SIZE: Int32 = 0x1

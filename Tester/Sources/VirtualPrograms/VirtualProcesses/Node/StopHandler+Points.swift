@@ -100,10 +100,20 @@ extension StopHandler {
   }
 
   private func file(of call: FileCall, in process: VirtualProcess) -> String? {
-    guard case .msync(let address, _) = call else { return host.stateFile(of: call, in: process) }
+    guard case .msync(let address, _) = call else {
+      return host.stateFile(of: call, in: process) ?? linkedFile(of: call, in: process)
+    }
     let name: String? = MemoryMapping.all(of: process).first { $0.range.contains(Int(clamping: address)) }?
       .name
     return name.flatMap { $0.hasPrefix("/") && host.holdsState($0) ? $0 : nil }
+  }
+
+  /// Linux shows an open file as deleted once the name that was opened is gone, even if link(2) has given it another.
+  private func linkedFile(of call: FileCall, in process: VirtualProcess) -> String? {
+    guard let name = disk?.nameOfOpenFile(in: call, of: process) else { return nil }
+    let path: String? =
+      setup.services == nil ? setup.dataDirectory.map { "\($0)/\(node.name)/\(name)" } : name
+    return path.flatMap { host.holdsState($0) ? $0 : nil }
   }
 
   /// A file's name that is the same in each run and on each replica. The data directory itself is `.`.
