@@ -8,7 +8,7 @@ import Testing
 
   /// The built-in nodes are not serializable.
   private static let failing: [String] =
-    "simulate -w txn-rw-register --consistency-models serializable --node-count 2 --time-limit 1 --rate 30 --latency 200"
+    "simulate -w txn-rw-register --consistency-models serializable --node-count 2 --time-limit 1 --rate 30 --key-count 2 --latency 200"
     .components(separatedBy: " ")
 
   init() throws { try FileManager.default.createDirectory(at: directory, withIntermediateDirectories: true) }

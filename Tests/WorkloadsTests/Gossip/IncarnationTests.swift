@@ -50,7 +50,7 @@ import Testing
     ScriptedPeer("n0").say(["since": 0, "has": [0, 7, 5], "forgotten": [[0, 7, 0, 5]]], to: node)
     let answer = try require(node.take("gossip"))
     try expectEqual(answer.value("has"), [])
-    expectTrue(!answer.contains("echo"))
+    expectNil(answer.body["echo"])
   }
 
   /// The sender believes that this node has the entry that supersedes the forgotten ones.
