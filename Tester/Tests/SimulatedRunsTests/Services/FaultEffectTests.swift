@@ -130,6 +130,13 @@ import Testing
     expectContains(late.notVaried, "kill")
   }
 
+  @Test func aFinalCommandChecksAFaultThatHasKilledTheDriverAtThatInstant() throws {
+    let project = FakeProject(
+      services: ["client"], ["singleton_driver_a": [.exits(after: 5)], "eventually_a": [.exits(after: 0)]])
+    let outcome = try project.run(["fault": "kill client 1..1.01"])
+    expectEqual(outcome.run.testedFaults.map(\.fault), [.kill], "\(outcome.results.conclusion)")
+  }
+
   @Test(arguments: [true, false]) func aMonitorChecksForAsLongAsItRuns(isEvaluated: Bool) throws {
     let assertion =
       #"{"assert_type": "always", "id": "a", "message": "a", "condition": true, "hit": \#(isEvaluated)}"#

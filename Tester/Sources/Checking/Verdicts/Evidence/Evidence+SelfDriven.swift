@@ -93,6 +93,8 @@ extension CommandRun {
 
   package var isDriver: Bool { pass == nil && Self.namesDriver(name) }
 
+  package var isFinal: Bool { pass == nil && ["eventually_", "finally_"].contains(where: name.hasPrefix) }
+
   /// The command of `--run` has no prefix, and is a driver.
   package static func namesDriver(_ name: String) -> Bool {
     !["first_", "anytime_", "eventually_", "finally_"].contains(where: name.hasPrefix)

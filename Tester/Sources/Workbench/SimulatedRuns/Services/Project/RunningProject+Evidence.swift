@@ -256,6 +256,8 @@ extension RunningProject {
         $0.node == test.until || areExitsResults && $0.ending == .exited(code: 0)
       }
     var times: [Instant] = ended.filter { $0.ending != .killed }.map(\.end)
+    // A final command starts after all faults, even if no time has passed since.
+    times += ended.filter { $0.isFinal && $0.ending != .killed }.map { $0.end + .nanoseconds(1) }
     // A fault may end a program at the instant at which it starts.
     for failed in record.commands + record.endedServices where failed.failure != nil {
       times.append(failed.end + .nanoseconds(1))
