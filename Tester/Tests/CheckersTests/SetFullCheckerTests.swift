@@ -9,6 +9,22 @@ import Testing
 @Suite(.threaded) struct SetFullCheckerTests {
   private func check(_ spans: Span...) -> CheckResult { SetFullChecker(add: "add").check(History(spans)) }
 
+  @Test func aLostValueThatWasOnlyReadIsAnotherAnomaly() {
+    let result = check(
+      add("1", 0...5, .info), add("2", 0...5), add("3", 0...20), read("[1,2,3]", 10...12), read("[]", 30...32)
+    )
+    expectEqual(result.anomalies.map(\.countedName), ["2 lost values", "1 unacknowledged value lost"])
+    expectEqual(result.anomalies.map(\.name), ["lost", "lost-unacknowledged"])
+    expectContains(result.anomalies.last?.examples.first?.explanation, "It was never acknowledged")
+    expectEqual(result.detail("lost"), "[1,2,3]")
+  }
+
+  @Test func acceptingUnacknowledgedLossesAcceptsNoOtherLoss() {
+    let signatures = ["lost", "lost-unacknowledged"].map { FailureSignature(name: $0) }
+    expectEqual(signatures.map { $0.matches(known: "lost-unacknowledged") }, [false, true])
+    expectEqual(signatures.map { $0.matches(known: "lost") }, [true, true])
+  }
+
   // MARK: Right
 
   @Test func anElementThatEveryLaterReadHasIsStable() {
@@ -143,7 +159,7 @@ import Testing
   @Test func anElementThatIsReadAndThenNeverAgainIsLost() {
     let result = readOnce
     expectEqual(result.validity, .invalid)
-    expectEqual(result.names, ["lost"])
+    expectEqual(result.names, ["lost-unacknowledged"])
     expectEqual(result.countsOfAnomalies, [1])
     expectEqual(result.operationsOfExamples, [[5, 4, 0, 3]])
   }

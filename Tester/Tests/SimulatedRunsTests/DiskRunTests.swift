@@ -37,7 +37,7 @@ import Testing
   func aSetThatIsWrongAboutItsDiskIsCaughtLosing(mistake: DurableSet.Rule) throws {
     let disks = DiskConditions(latency: .milliseconds(20), faults: [.lose, .full])
     let symptoms = try (1...10).map { try run(mistake, disks, seed: $0).symptom }
-    expectContains(symptoms, .anomalies(["lost"]))
+    expectContains(symptoms, .anomalies([mistake == .earlyRead ? "lost-unacknowledged" : "lost"]))
   }
 
   @Test func aSetWithoutADiskIsCaughtLosing() throws {

@@ -31,6 +31,14 @@ import Testing
     return SweepConclusion(tally, scope)
   }
 
+  @Test func theLossOfAnUnacknowledgedValueIsNotShownFirst() {
+    var tally = SweepTally()
+    tally.add(failure(2, ["lost-unacknowledged"]))
+    expectEqual(tally.firstFinding?.seed, 2)
+    tally.add(failure(3, ["lost", "lost-unacknowledged"]))
+    expectEqual(tally.firstFinding?.seed, 3)
+  }
+
   @Test(arguments: [SweepFinding.Kind.incomplete, .undecided], [2, 3] as [UInt64])
   func aSweepIsUnknownIfMostSeedsTestedTooLittle(kind: SweepFinding.Kind, count: UInt64) throws {
     let conclusion = try conclude(

@@ -94,6 +94,7 @@ extension Anomaly {
     "changed": ("changed echo", "changed echoes"),
     "refused": ("refused echo", "refused echoes"),
     "lost": ("lost value", "lost values"),
+    FailureSignature.unacknowledgedLoss: ("unacknowledged value lost", "unacknowledged values lost"),
     "unexpected": ("unexpected value", "unexpected values"),
     "duplicated": ("duplicated value", "duplicated values"),
     "reordered": ("reordered message", "reordered messages"),

@@ -14,6 +14,8 @@ package struct FailureSignature: Hashable, Sendable {
   }
 
   private static let messageLimit = 300
+  /// The name for a value that was read and then lost, but never acknowledged. Many stores do not promise to keep it.
+  package static let unacknowledgedLoss: String = "lost-unacknowledged"
 
   /// Such as `lost`, `command X in Y`, `service db`, or the kind of an abort.
   package let name: String
@@ -128,9 +130,16 @@ package struct FailureSignature: Hashable, Sendable {
 
   package var title: String { text.isEmpty ? name : "\(name): \(message)" }
 
-  /// The names by which a known failure can refer to it.
+  package var isUnacknowledgedLoss: Bool { name == Self.unacknowledgedLoss }
+
+  package func isMilderForm(of other: FailureSignature) -> Bool {
+    isUnacknowledgedLoss && other.name == "lost"
+  }
+
+  /// The names by which a known failure can refer to it. Whoever accepts lost values accepts unacknowledged ones too.
   package var names: [String] {
-    [name] + aliases + ([name] + aliases).compactMap(FailureName.provenName(for:))
+    [name] + aliases + (isUnacknowledgedLoss ? ["lost"] : [])
+      + ([name] + aliases).compactMap(FailureName.provenName(for:))
   }
 
   /// Whether a known failure covers it: `NAME`, or `NAME: TEXT` with whole words of the message.

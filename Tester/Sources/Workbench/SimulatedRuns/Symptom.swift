@@ -60,7 +60,9 @@ extension SimulationOutcome {
     if let decisiveFailure { return .failure(kind: decisiveFailure.cause.kind) }
     if let cause = results.raftCause { return .anomalies([cause.name]) }
     guard results.validity == .invalid else { return nil }
-    let names = results.anomalies.map(\.name)
+    var names = results.anomalies.map(\.name)
+    // The crash that loses acknowledged values may or may not take an unacknowledged one along.
+    if names.contains("lost") { names.removeAll { $0 == FailureSignature.unacknowledgedLoss } }
     return .anomalies(names.isEmpty ? ["invalid"] : Set(names))
   }
 

@@ -52,9 +52,15 @@ struct SweepTally {
   /// The seed to look at first: a failing one if there is any. Nil if there is nothing to look at.
   var firstFinding: SweepFinding? {
     func earliest(_ kind: SweepFinding.Kind) -> SweepFinding? {
-      findings.filter { $0.kind == kind }.min { $0.seed < $1.seed }
+      findings.filter { $0.kind == kind }.min { (rank(of: $0), $0.seed) < (rank(of: $1), $1.seed) }
     }
     return earliest(.failing) ?? earliest(.undecided) ?? earliest(.incomplete)
+  }
+
+  /// The loss of a value that was only read must not hide a worse failure.
+  private func rank(of finding: SweepFinding) -> Int {
+    let failures: [FailureGroup] = finding.failures.filter { !$0.isKnown }
+    return !failures.isEmpty && failures.allSatisfy(\.signature.isUnacknowledgedLoss) ? 1 : 0
   }
 
   private var failures: [FailureGroup] {

@@ -10,13 +10,19 @@ extension SetFullReport {
   var anomalies: [Anomaly] {
     let unexpected = sorted(timelines.unexpected.keys)
     let duplicated = sorted(timelines.duplicates.keys)
+    let acknowledged: [Int] = lost.map(\.id).filter { timelines.elements[$0].isAcknowledged }
+    let onlyRead: [Int] = lost.map(\.id).filter { !timelines.elements[$0].isAcknowledged }
     return Anomaly.group(
       "malformed-read", .malformed, timelines.malformed,
       "\(timelines.malformed.count.grouped) reads did not return an array.", explain: explainMalformed)
       + Anomaly.group(
         "unexpected", .fabricated, unexpected, unexpectedInAll(unexpected), explain: explainUnexpected
       ).beyondMaelstrom(in: history)
-      + Anomaly.group("lost", .lost, lost.map(\.id), lostInAll, explain: explainLost)
+      + Anomaly.group("lost", .lost, acknowledged, lostInAll(acknowledged), explain: explainLost)
+      + Anomaly.group(
+        FailureSignature.unacknowledgedLoss, .lost, onlyRead,
+        "\(onlyRead.count.grouped) values were read and then lost. No client had got an acknowledgment for them.",
+        explain: explainLost)
       + Anomaly.group(
         "duplicated", .duplicated, duplicated,
         "\(duplicated.count.grouped) values occurred more than once in one read.",
@@ -102,7 +108,8 @@ extension SetFullReport {
       let known = timelines.witness(of: id, forRead: missed, history)
     else { preconditionFailure("a read missed a lost element after it was known") }
     let isAcknowledged = history[known].function == history[element.add].function
-    let since = isAcknowledged ? "was acknowledged" : "was first read"
+    let read: String = element.isAcknowledged ? "was first read" : "was never acknowledged. It was first read"
+    let since: String = isAcknowledged ? "was acknowledged" : read
     let witness = having.last ?? element.lastPresent
     let seen =
       having.last.map { "The final read invoked \(whereAndWhen($0)) did return it." }
@@ -135,27 +142,28 @@ extension SetFullReport {
     "Maelstrom checks only the last read in the history, so it would not report a lost value here."
 
   /// The number of lost values, and of those how many were read nowhere, only on their origin, or elsewhere.
-  private var lostInAll: String {
+  private func lostInAll(_ lost: [Int]) -> String {
     let attempts = timelines.elements.count.grouped
     var sentences = ["\(lost.count.grouped) of the \(attempts) values that clients submitted were lost."]
-    let neverRead = lost.count { timelines.elements[$0.id].lastPresent == nil }
-    let stuck = timelines.countReadOnlyOnOrigin(lost.map(\.id), history)
-    if neverRead > 0 { sentences.append(counted(neverRead, "missing from every read")) }
+    let neverRead = lost.count { timelines.elements[$0].lastPresent == nil }
+    let stuck = timelines.countReadOnlyOnOrigin(lost, history)
+    if neverRead > 0 { sentences.append(counted(neverRead, of: lost, "missing from every read")) }
     // With one node, there is nowhere else to read a value.
     let hasSeveralNodes = Set(history.entryLabels.compactMap(\.node)).count > 1
     if stuck > 0, hasSeveralNodes {
-      sentences.append(counted(stuck, "read only on the node that received the value"))
+      sentences.append(counted(stuck, of: lost, "read only on the node that received the value"))
     }
     let vanished = lost.count - neverRead - stuck
     if vanished > 0, hasSeveralNodes {
-      sentences.append(counted(vanished, "replicated to another node, but still missing from a read"))
+      sentences.append(
+        counted(vanished, of: lost, "replicated to another node, but still missing from a read"))
     }
-    return (sentences + lostOnSomeNodes).joined(separator: " ")
+    return (sentences + lostOnSomeNodes(lost)).joined(separator: " ")
   }
 
   /// Sentences on the values that some nodes lack at the end while others have them; empty if there are none.
-  private var lostOnSomeNodes: [String] {
-    let count = lost.count { timelines.presentAtEnd.contains($0.id) }
+  private func lostOnSomeNodes(_ lost: [Int]) -> [String] {
+    let count = lost.count { timelines.presentAtEnd.contains($0) }
     guard count > 0, timelines.components == nil else { return [] }
     let which = count == lost.count ? "the lost values" : "\(count.grouped) of the lost values"
     let place = nodes(of: timelines.incompleteReads)
@@ -164,12 +172,12 @@ extension SetFullReport {
       ? "Some nodes still have \(which) at the end, but the final reads on \(place) are each missing at least one."
       : "The final reads on \(place) are missing \(which), which other nodes still have."
     return [sentence]
-      + (mentionsMaelstrom && lost.allSatisfy { timelines.elements[$0.id].isReturnedLast }
+      + (mentionsMaelstrom && lost.allSatisfy { timelines.elements[$0].isReturnedLast }
         ? [Self.noteOnMaelstrom] : [])
   }
 
   /// A sentence about some of the lost values, such as "3 of them were missing from every read."
-  private func counted(_ count: Int, _ what: String) -> String {
+  private func counted(_ count: Int, of lost: [Int], _ what: String) -> String {
     "\(count == lost.count ? "All" : count.grouped) of them \(count == 1 ? "was" : "were") \(what)."
   }
 }

@@ -14,6 +14,8 @@ struct SetTimelines {
     var add: Int
     /// Whether an add of it has begun that does not end with a definite failure.
     var mayExist = false
+    /// Whether an add of it has succeeded.
+    var isAcknowledged: Bool = false
     /// The completion of its add or of the first read that returned it, whichever came first.
     var known: Int?
     /// The invocation of the latest-invoked read that returned it.
@@ -118,6 +120,7 @@ struct SetTimelines {
   private mutating func acknowledge(_ add: Operation, by completion: Operation) {
     let id = interner.id(of: add.element)
     elements[id].known = elements[id].known ?? completion.index
+    elements[id].isAcknowledged = true
     components?.note(CollectionOfOne(id), by: completion)
   }
 

@@ -51,7 +51,8 @@ struct CauseSearch {
       witnesses.variants.insert(variant)
       return .same
     }
-    return rerun.signatures.first { !originals.contains($0) }.map(Answer.other) ?? .passes
+    let others: [FailureSignature] = rerun.signatures.filter { !originals.contains($0) }
+    return others.first { !originals.contains(where: $0.isMilderForm) }.map(Answer.other) ?? .passes
   }
 
   /// Nil if that is not known.
