@@ -36,28 +36,29 @@ import Testing
   }
 
   @Test(arguments: [
-    "log = os.open('.', os.O_TMPFILE | os.O_WRONLY); os.link(f'/proc/self/fd/{log}', 'log', src_dir_fd=log)",
-    "log = os.open('new', os.O_CREAT | os.O_WRONLY); os.link('new', 'log'); os.unlink('new')",
+    "log = os.open('.', os.O_TMPFILE | os.O_RDWR); os.link(f'/proc/self/fd/{log}', 'log', src_dir_fd=log)",
+    "log = os.open('new', os.O_CREAT | os.O_RDWR); os.link('new', 'log'); os.unlink('new')",
   ])
   func aFileThatLinkHasNamedHasSites(opening: String) throws {
     let node = """
       #!/usr/bin/python3 -S
-      import json, os, sys
+      import json, mmap, os, sys
       os.chdir(sys.argv[1])
       if os.path.exists('log'): os.unlink('log')
       \(opening)
-      values = []
+      os.write(log, b'0')
+      mapping, values = mmap.mmap(log, 1), []
       for line in sys.stdin:
           message = json.loads(line)
           body = message['body']
           reply = {'type': body['type'] + '_ok', 'in_reply_to': body['msg_id']}
-          if body['type'] == 'add': os.write(log, b'1'); os.fsync(log); values.append(body['element'])
+          if body['type'] == 'add': os.write(log, b'1'); os.fsync(log); mapping.flush(); values.append(body['element'])
           if body['type'] == 'read': reply['value'] = values
           print(json.dumps({'src': message['dest'], 'dest': message['src'], 'body': reply}), flush=True)
       """
     try folder.shell("cat > saving.py <<'END'\n\(node)\nEND")
     let text: String = try simulate("--swarm --list-faults").text
-    for call in ["write", "fsync"] {
+    for call in ["write", "fsync", "msync"] {
       #expect(text.contains(try Regex("on \(call)#\\d+ of log[^:]* in n0: power-loss it")), "\(text)")
     }
   }

@@ -19,12 +19,29 @@ extension ProgramDisk {
   /// The name of the open file of a call, if the file is on the disk and has one. It is a path in the service, or else below the
   /// node's directory.
   package func nameOfOpenFile(in call: FileCall, of process: VirtualProcess) -> String? {
+    if case .msync(let address, _) = call {
+      guard let (file, _) = mappedFile(at: address, of: process), !file.isRemoved else { return nil }
+      return file.place?.title
+    }
     guard let descriptor = call.descriptor,
       let status = FileStatus(
         OpenDescriptor(process: process.id, descriptor: descriptor).path, followsLink: true),
       status.isRegular, status.links > 0
     else { return nil }
     return tree[status.id]?.place?.title
+  }
+
+  /// The file that msync(2) syncs. A mapping counts if it is shared and its file was opened for writing, even if the mapping
+  /// itself is read-only (`VM_SHARED` in Linux's mm/mmap.c and mm/msync.c).
+  fileprivate func mappedFile(at address: UInt64, of process: VirtualProcess) -> (Inode, offset: Int)? {
+    var place = eddy_shared_place()
+    guard eddy_memory_shared_place(process.id, address, &place) == 1, place.may_write else {
+      return nil
+    }
+    // Only the inode is compared, because /proc/PID/maps shows another device for an overlay.
+    func isMapped(_ file: Inode) -> Bool { file.status.isRegular && file.status.inode == place.file }
+    let file: Inode? = mapped.first(where: isMapped) ?? journal.unsynced.first(where: isMapped)
+    return file.map { ($0, Int(place.offset)) }
   }
 
   /// Takes the result of a call that the disk has observed or rewritten. The call may still be delayed, and may fail.
@@ -66,7 +83,7 @@ struct DiskSyscall {
     case .changeEntries(let paths, let kind): return change(paths.map { path($0) }, kind)
     case .sync(let fd, let number): return sync(fd, number)
     case .msync(let address, let count):
-      guard let (file, offset) = mappedFile(at: address) else { return .passThrough }
+      guard let (file, offset) = disk.mappedFile(at: address, of: thread.process) else { return .passThrough }
       return disk.sync(file, pages: (offset..<offset + count).pages, isForData: true, mustFail: mustFail)
         .decision()
     }
@@ -88,7 +105,8 @@ struct DiskSyscall {
         return []
       }
       return number == .syncfs ? .touches : [.touches, .syncs]
-    case .msync(let address, _): return mappedFile(at: address) == nil ? [] : [.touches, .syncs]
+    case .msync(let address, _):
+      return disk.mappedFile(at: address, of: thread.process) == nil ? [] : [.touches, .syncs]
     case .ftruncate(let fd, _), .mmap(let fd): return file(at: holder(fd).path) == nil ? [] : .touches
     case .mkdir(let name):
       guard let path = path(name), place(of: path) != nil else { return [] }
@@ -122,19 +140,6 @@ extension DiskSyscall {
       let file = disk.tree[status.id]
     else { return nil }
     return (file, Int(status.size))
-  }
-
-  /// The file that msync(2) syncs. A mapping counts if it is shared and its file was opened for writing, even if the mapping
-  /// itself is read-only (`VM_SHARED` in Linux's mm/mmap.c and mm/msync.c).
-  private func mappedFile(at address: UInt64) -> (Inode, offset: Int)? {
-    var place = eddy_shared_place()
-    guard eddy_memory_shared_place(thread.process.id, address, &place) == 1, place.may_write else {
-      return nil
-    }
-    // Only the inode is compared, because /proc/PID/maps shows another device for an overlay.
-    func isMapped(_ file: Inode) -> Bool { file.status.isRegular && file.status.inode == place.file }
-    let file: Inode? = disk.mapped.first(where: isMapped) ?? disk.journal.unsynced.first(where: isMapped)
-    return file.map { ($0, Int(place.offset)) }
   }
 
   /// The part of a file of the disk that a write changes, and the size that the file has.

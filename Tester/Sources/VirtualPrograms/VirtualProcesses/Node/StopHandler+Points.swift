@@ -105,6 +105,7 @@ extension StopHandler {
     }
     let name: String? = MemoryMapping.all(of: process).first { $0.range.contains(Int(clamping: address)) }?
       .name
+    if name?.hasSuffix(" (deleted)") == true, let linked = linkedFile(of: call, in: process) { return linked }
     return name.flatMap { $0.hasPrefix("/") && host.holdsState($0) ? $0 : nil }
   }
 
