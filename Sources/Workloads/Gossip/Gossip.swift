@@ -73,7 +73,7 @@ public final class Gossip {
   var incarnation: Int { log.origins[origin].incarnation }
   var isStopping: Bool { entriesAtStop != nil }
 
-  /// `deliver` is called with each entry once, in an order that isUnconfirmed between nodes.
+  /// `deliver` is called with each entry once, in an order that differs between nodes.
   public convenience init(_ options: Options, deliver: @escaping (RawJSON) -> Void) {
     self.init(options) { _, entry, _ in deliver(entry) }
   }

@@ -70,7 +70,7 @@ FAILED = 'ssertion "the claim"'
 HANG = "still running|deadlock|imeout|timed out|[Nn]othing was checked|did not answer|no repl|unresponsive"
 SWEEP = "--seeds 1..2 --require-seen"
 TOTAL = "--availability total"
-TRANSACTIONS = "-w txn-rw-register --key-count 1 --latency 200"
+TRANSACTIONS = "-w txn-rw-register --key-count 1 --latency 400"
 STATE = "role=follower vote=- term="
 KILL, POWER_LOSS = "--fault 'kill VICTIM 1.5..1.7'", "--fault 'power-loss VICTIM 1.5..1.7'"
 

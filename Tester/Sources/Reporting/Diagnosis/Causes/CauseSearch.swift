@@ -51,6 +51,7 @@ struct CauseSearch {
       witnesses.variants.insert(variant)
       return .same
     }
+    // A change that saves the acknowledged values cures their loss, even if an unacknowledged one is still lost.
     let others: [FailureSignature] = rerun.signatures.filter { !originals.contains($0) }
     return others.first { !originals.contains(where: $0.isMilderForm) }.map(Answer.other) ?? .passes
   }
