@@ -121,7 +121,8 @@ let modules: [Target] = [
   library("VirtualPrograms/VirtualKernel", ["EddyTraffic"]),
   // The disk model, file timestamps and directory listings.
   library(
-    "VirtualPrograms/VirtualDisk", ["CEddyVirtualProcess", "EddyProcess", "EddyRun", "EddyVirtualKernel"]),
+    "VirtualPrograms/VirtualDisk",
+    ["CEddyVirtualProcess", "EddyDigest", "EddyProcess", "EddyRun", "EddyVirtualKernel"]),
   // The root file systems, mounts and volumes of Compose services.
   library("VirtualPrograms/Containers", ["EddyServices", "EddyVirtualDisk"]),
   // Nodes under ptrace: the tracer, their output, and their inspection for `eddy debug`.

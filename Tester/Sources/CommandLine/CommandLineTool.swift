@@ -165,7 +165,8 @@ struct EddyCommand: ParsableCommand {
       """,
     version: EddyVersion.text(isOptimized: !_isDebugAssertConfiguration()),
     subcommands: [
-      TestCommand.self, SimulateCommand.self, CheckCommand.self, OpenCommand.self, DiagramCommand.self,
+      TestCommand.self, SimulateCommand.self, CrashCommand.self, CheckCommand.self, OpenCommand.self,
+      DiagramCommand.self,
       CompareCommand.self, LogsCommand.self, ReplayCommand.self, DebugCommand.self, SummaryCommand.self,
       NewCommand.self, ChallengeCommand.self,
       ChallengesCommand.self,

@@ -86,7 +86,7 @@ struct DebugCommand: ParsableCommand {
     let test: PreparedTest
     do {
       test = try Preparation(flags.request(for: replay, adding: extra, console), console).run()
-    } catch let fault as MissingFault {
+    } catch let fault as NothingToTest {
       throw ExitCode(fault.conclude(console).verdict)
     }
     let differences = replay.differences(in: test.target, nil)

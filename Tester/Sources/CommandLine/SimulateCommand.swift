@@ -1,6 +1,7 @@
 import ArgumentParser
 import EddyEngine
 import EddyRun
+import EddyServices
 import EddyStore
 
 final class SimulateCommand: ParsableCommand {
@@ -85,16 +86,22 @@ final class SimulateCommand: ParsableCommand {
   /// Whether a service reports the end of its setup. Without it, a trial run finds that out.
   @Option(help: .hidden) var awaitsSetup: Bool?
 
+  /// A stored run of `eddy crash` has these.
+  @Flag(help: .hidden) private var crash: Bool = false
+  @OptionGroup(visibility: .private) private var crashFlags: CrashFlags
+
   func validate() throws {
+    if !crash, let flag = crashFlags.options.words.first {
+      throw ValidationError("\(flag) is a flag of eddy crash")
+    }
     if simulationFlags.seeds != nil, runFlags.seed != nil {
       throw ValidationError("--seed and --seeds cannot be used together")
     }
-    if try !request(arguments: []).isSweep {
-      if simulationFlags.part != nil || simulationFlags.findings != nil {
-        throw ValidationError("--part and --findings require --seeds")
-      }
-      if simulationFlags.budget != nil { throw ValidationError("--budget requires --seeds") }
-      if coverage.requireSeen { throw ValidationError("--require-seen requires --seeds") }
+    // A swarm may turn out to have the seeds of a single store.
+    if case let own = try request(arguments: []), !own.isSweep, !simulationFlags.swarm,
+      let flag = own.sweep.firstFlag
+    {
+      throw ValidationError("\(flag) requires --seeds")
     }
     let ofTrials: [(name: String, isGiven: Bool)] = [
       ("--seed", runFlags.seed != nil), ("--seeds", simulationFlags.seeds != nil),
@@ -119,6 +126,7 @@ final class SimulateCommand: ParsableCommand {
     request.nodeArguments = nodeArguments
     request.programs = programFlags.options
     request.project = projectFlags.options
+    request.project.crash = crash ? crashFlags.options : nil
     request.swarmMode = simulationFlags.swarmMode
     request.skippedSites = simulationFlags.skipSites
     request.knownFailures = knownFailure

@@ -53,6 +53,15 @@ package struct LastCalls: Equatable, Sendable {
   /// The call that it was about to make; nil if that changes no file and sends nothing.
   package var next: String?
   package var isInSetup: Bool
+  /// More of its last calls, with repetitions, each with the number of the disk's last change before it. They are not stored.
+  package var steps: [Step] = []
+
+  package struct Step: Equatable, Sendable {
+    package let call: String
+    package let lastChange: Int
+
+    package init(call: String, lastChange: Int) { (self.call, self.lastChange) = (call, lastChange) }
+  }
 
   package init(made: [String], next: String?, isInSetup: Bool) {
     (self.made, self.next, self.isInSetup) = (made, next, isInSetup)
@@ -96,6 +105,8 @@ package struct LostChange: Equatable, Sendable {
   package var isTorn: Bool
   /// Whether the disk has the size that the write gave the file, and so zeros in its place.
   package var leavesZeros: Bool
+  /// Its place among all changes of the disk, from 1. It is not stored, and is 0 if it is unknown.
+  package var number: Int = 0
 
   package init(
     _ kind: Kind, _ cause: Cause, start: Instant? = nil, time: Instant, file: String,
@@ -125,6 +136,8 @@ package struct DiskActivity: Equatable, Sendable {
   package var missedMount: Int?
   /// Whether a change of a file has escaped the model.
   package var isInexact: Bool = false
+  /// The number of states at the call of a power loss, if that has named a later one.
+  package var countOfTooFewStates: Int?
 
   package init(hasUnsynced: Bool = false, syncEnd: Instant? = nil, isUnused: Bool = false) {
     self.hasUnsynced = hasUnsynced

@@ -73,7 +73,7 @@ extension Anomaly {
 
   /// The number of occurrences with what they are, such as "1,990 lost values".
   package var countedName: String {
-    if category == .raft || category == .suite { return name }
+    if [.raft, .suite, .crash].contains(category) { return name }
     if isSighted {
       var subject = name
       if case .command? = examples[0].sighting { subject = "test \(name)" }

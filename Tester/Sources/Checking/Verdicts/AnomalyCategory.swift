@@ -28,6 +28,8 @@ package enum AnomalyCategory: Sendable {
   case raft
   /// A wrong answer or a failure to recover that `--suite` has found. Its story is the whole explanation.
   case suite
+  /// What the check of `eddy crash` has found.
+  case crash
   /// A failed assertion, command or service, or a finding of a custom checker.
   case other
 

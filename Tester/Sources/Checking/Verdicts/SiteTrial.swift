@@ -11,6 +11,8 @@ package struct SiteTrial: Equatable, Sendable {
   package let isInFirstStart: Bool
   /// Whether it is a power loss that keeps what ext4 keeps, and not only what POSIX guarantees.
   package let followsExt4: Bool
+  /// Whether it is one of all the states that crashes of a single store or command can leave.
+  package var isState: Bool = false
 
   package init(seed: UInt64, site: String, fault: String, isInFirstStart: Bool, followsExt4: Bool) {
     (self.seed, self.site, self.fault, self.isInFirstStart) = (seed, site, fault, isInFirstStart)
@@ -24,12 +26,13 @@ package struct SiteTrial: Equatable, Sendable {
     self.init(
       seed: seed, site: site, fault: fault, isInFirstStart: json["first-start"] == true,
       followsExt4: json["ext4"] == true)
+    isState = json["state"] == true
   }
 
   package var json: JSONValue {
     [
       "seed": .integer(Int(clamping: seed)), "site": .string(site), "fault": .string(fault),
-      "first-start": .bool(isInFirstStart), "ext4": .bool(followsExt4),
+      "first-start": .bool(isInFirstStart), "ext4": .bool(followsExt4), "state": .bool(isState),
     ]
   }
 }

@@ -42,6 +42,8 @@ package struct ComposeFile {
   package var run: String?
   /// The value of `--suite`, in the same form.
   package var suite: String?
+  /// Nil unless ``run`` is the command of `eddy crash`.
+  package var crash: CrashOptions?
   /// The value of `--until`.
   package var until: String?
   /// This process's variables, for `${NAME}` and for names without a value.
@@ -152,7 +154,9 @@ package struct ComposeFile {
     -> Composition
   {
     try withProject { project, notes in
-      let run: SuiteCommand? = try self.run.map { try SuiteCommand($0, flag: "--run") }
+      let run: SuiteCommand? = try self.run.map {
+        try SuiteCommand($0, flag: crash == nil ? "--run" : "eddy crash", isOnHost: crash != nil)
+      }
       let suite: SuiteCommand? = try self.suite.map { try SuiteCommand($0, flag: "--suite") }
       var project: Project = project
       project.suiteService = suite?.service
@@ -173,6 +177,8 @@ package struct ComposeFile {
       } else if let suite {
         let host: Int = try HostService(command: suite, file: self, notes: notes).add(to: &composition)
         suite.addAsSuite(to: &composition, in: host)
+      } else if let run, let crash {
+        try HostService(command: run, file: self, notes: notes).add(crashing: crash, to: &composition)
       } else {
         let search = try TemplateSearch(project, cluster, tests: tests)
         composition.services = search.services
@@ -207,7 +213,9 @@ package struct ComposeFile {
 
   /// The services that `--test`, `--run` and `--until` name.
   private func targets() throws -> [String] {
-    let ofRun: String? = try run.flatMap { try SuiteCommand($0, flag: "--run").service }
+    let ofRun: String? = try (crash == nil ? run : nil).flatMap {
+      try SuiteCommand($0, flag: "--run").service
+    }
     return tests.map { $0.cut(at: ":").head } + [ofRun, until].compactMap(\.self)
   }
 

@@ -39,7 +39,9 @@ package struct Composition: Sendable, Equatable {
   package var isOneCommand: Bool { hostCommand != nil && services.count == 1 }
 
   /// Whether a service has a volume, or a bind mount that can be on its disk.
-  package var hasVolumes: Bool { services.contains { !$0.volumes.isEmpty || !$0.ownBindMounts.isEmpty } }
+  package var hasVolumes: Bool {
+    hostCommand?.crash != nil || services.contains { !$0.volumes.isEmpty || !$0.ownBindMounts.isEmpty }
+  }
 }
 
 /// A test command that runs as if in the user's shell.
@@ -49,9 +51,28 @@ package struct HostCommand: Sendable, Equatable {
   package var arguments: [String]
   /// The variables that it has only because the shell exports them, sorted. They need not matter to the test.
   package var shellVariables: [String]
+  /// Nil unless it is the command of `eddy crash`.
+  package var crash: CrashOptions?
 
   package init(service: Int, arguments: [String], shellVariables: [String]) {
     (self.service, self.arguments, self.shellVariables) = (service, arguments, shellVariables)
+  }
+}
+
+/// The flags of `eddy crash` that belong to its test.
+package struct CrashOptions: Sendable, Equatable {
+  package let setup: String?
+  package let check: String?
+  package let ignoredFiles: [String]
+
+  package init(setup: String?, check: String?, ignoredFiles: [String]) {
+    (self.setup, self.check, self.ignoredFiles) = (setup, check, ignoredFiles)
+  }
+
+  /// The words of the command line that repeat them.
+  package var words: [String] {
+    (setup.map { ["--setup", $0] } ?? []) + (check.map { ["--after", $0] } ?? [])
+      + ignoredFiles.flatMap { ["--ignore", $0] }
   }
 }
 

@@ -25,6 +25,8 @@ package struct ServiceFiles: Sendable, Equatable {
       case layer(String)
       /// A volume, by a name that can be a file's. It begins as a copy of the folder that it covers.
       case volume(String)
+      /// The directory that it covers, on the service's disk. It is a copy at least of these paths below it.
+      case partialCopy(changed: [String])
       /// An empty folder at each start.
       case memory
       /// A file with this content.

@@ -123,3 +123,14 @@ int32_t eddy_disk_make_directory(const char *path, uint32_t permissions, uint32_
   (void)!chown(path, owner, group);
   return (int32_t)eddy_result_of(chmod(path, permissions));
 }
+
+int32_t eddy_disk_set_access(const char *path, uint32_t permissions, uint32_t owner, uint32_t group) {
+  struct stat status;
+  if (lstat(path, &status) < 0) return -errno;
+  if (status.st_uid != owner || status.st_gid != group) (void)!lchown(path, owner, group);
+  return S_ISLNK(status.st_mode) ? 0 : (int32_t)eddy_result_of(chmod(path, permissions));
+}
+
+int32_t eddy_disk_make_special(const char *path, bool is_pipe) {
+  return (int32_t)eddy_result_of(mknod(path, (is_pipe ? S_IFIFO : S_IFSOCK) | S_IRUSR | S_IWUSR, 0));
+}

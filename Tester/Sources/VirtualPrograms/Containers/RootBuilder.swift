@@ -188,6 +188,10 @@ extension RootBuilder {
           if mount.isReadOnly { readOnly.append(target + inner) }
         }
       }
+    case .partialCopy(let changed):
+      try ContainerError.when("\(mount.target) cannot be copied") { () throws(Errno) in
+        try mountCopy(of: target, changed: changed)
+      }
     case .text(let text, let mode):
       try ContainerError.when("the file \(mount.target) cannot be created") { () throws(Errno) in
         let file = try stage.newFolder() + "/content"
@@ -214,6 +218,17 @@ extension RootBuilder {
     entries.append(MountEntry(target, type: mount.source == .memory ? "tmpfs" : "ext4", options: options))
     readOnly.removeAll { $0 == target }
     if mount.isReadOnly { readOnly.append(target) }
+  }
+
+  private func mountCopy(of target: String, changed: [String]) throws(Errno) {
+    let (original, place) = (try stage.newFolder(), "\(stage.folder)/\(service.name)/volumes\(target)")
+    try Errno.check(eddy_mount_bind(root.path + target, original))
+    try FileSystem.makeDirectories(place)
+    var copy = PartialCopy(of: original, at: place, changed: changed)
+    try copy.make()
+    try FileOrigin.copy(place, of: hostPath(of: target)).record(on: stage)
+    try Errno.check(eddy_mount_bind(place, root.path + target))
+    for path in copy.mountPoints { try bind(original + path, at: target + path) }
   }
 
   private func bind(_ source: String, at target: String) throws(Errno) {

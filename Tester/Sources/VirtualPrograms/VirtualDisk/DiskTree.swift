@@ -8,8 +8,10 @@ package final class DiskTree {
   let undoStore: UndoStore
   /// The name of the service whose volumes are in the directory, each at the path that it has there; nil for other nodes.
   let service: String?
+  /// The directory of a service whose files go by their relative paths.
+  package var workingDirectory: String?
   private let path: String
-  private var root: Inode?
+  private(set) var root: Inode?
   /// The undo store as the parent of directories that are there while names are restored.
   private let aside = Inode(FileStatus(), at: nil)
   private var inodes: [FileID: Inode] = [:]
@@ -43,6 +45,23 @@ package final class DiskTree {
     survey()
   }
 
+  func restore(_ snapshot: DiskSnapshot) throws(Errno) {
+    try FileSystem.makeDirectories(path)
+    try snapshot.restore(at: path)
+    root = nil
+  }
+
+  /// What programs see in a directory. One that was removed is empty.
+  func children(of directory: Inode) -> [String: Inode] {
+    guard let path = path(of: directory) else { return [:] }
+    var children: [String: Inode] = [:]
+    for name in (try? FileSystem.entries(of: path)) ?? [] {
+      let place = Inode.Place(directory: directory, name: name)
+      children[name] = FileStatus("\(path)/\(name)").map { inode($0, at: place) }
+    }
+    return children
+  }
+
   /// Meets everything anew, and forgets what is gone.
   func survey() {
     guard let status = FileStatus(path, followsLink: true) else { return }
@@ -51,6 +70,9 @@ package final class DiskTree {
     root.isRootOfService = service != nil
     (self.root, inodes) = (root, [status.id: root])
     adopt(below: root, known)
+    if let id = workingDirectory.flatMap({ FileStatus(path + $0)?.id }) {
+      inodes[id]?.isWorkingDirectory = true
+    }
   }
 
   /// The inode of what has a name. The disk has all of one that it did not know.

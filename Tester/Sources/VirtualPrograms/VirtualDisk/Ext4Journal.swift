@@ -78,7 +78,6 @@ final class Ext4Journal {
     guard number > committed, !isStrict else { return }
     for inode in uncommitted {
       inode.data.commit(after: committed, upTo: number)
-      inode.data.takeDirectWrites(upTo: number, isCommitted: true)
       commitEarlyWrites(of: inode, upTo: number, during: time)
       tree.commitNames(of: inode, upTo: number)
     }

@@ -21,7 +21,7 @@ extension Range<Int> {
 struct FileData {
   struct Change {
     /// Its place among all changes of the disk.
-    let number: Int
+    var number: Int
     var kind = LostChange.Kind.write
     /// The earliest and the latest time at which it was made.
     let start, time: Instant
@@ -189,6 +189,7 @@ extension FileData {
   /// ext4 commits its journal, which has the changes after `committed`: resizings, and growth within the last block. For
   /// that it has the size before the data (`ext4_da_should_update_i_disksize` in Linux's fs/ext4/inode.c).
   mutating func commit(after committed: Int, upTo number: Int) {
+    defer { takeDirectWrites(upTo: number, isCommitted: true) }
     let start = changes.lastIndex { $0.number <= committed }.map { $0 + 1 } ?? 0
     let resizing = changes[start...].last { $0.number <= number && $0.size != nil }?.number
     if let resizing { resize(upTo: resizing) }
@@ -218,13 +219,53 @@ extension FileData {
 
 // MARK: - A power loss
 
+/// A real file, or a copy of one.
+protocol UndoTarget {
+  mutating func write(_ bytes: [UInt8], at offset: Int) throws(Errno)
+  mutating func clear(_ range: Range<Int>) throws(Errno)
+  mutating func resize(to size: Int) throws(Errno)
+}
+
 extension FileData {
-  /// Makes the real file what the disk has. Calls `willUndo` while the file is as the change has left it.
-  mutating func undo(in file: RealFile, willUndo: (Change) -> Void) throws(Errno) {
+  /// The writes that can reach the disk without a resizing before them.
+  var independentWrites: [Change] { changes.prefix { $0.size == nil }.filter { !$0.hasFailed } }
+
+  func sizeOfIndependentWrites(upTo number: Int) -> Int {
+    independentWrites.filter { $0.number <= number }.map(\.range.upperBound).reduce(sizeOnDisk, max)
+  }
+
+  /// Whether the page of a write can reach the disk without a commit of the journal.
+  func isOverwrite(_ page: Range<Int>, number: Int) -> Bool {
+    allocated.contains(page.lowerBound)
+      && independentWrites.contains { $0.number == number && $0.range.upperBound <= sizeOnDisk }
+  }
+
+  /// The disk takes these bytes. Only the writes up to a number get their new sizes and blocks.
+  mutating func keep(_ bytes: RangeSet<Int>, growingUpTo reach: Int) {
+    let writes: [Change] = independentWrites
+    guard let last = writes.last else { return }
+    grow(to: sizeOfIndependentWrites(upTo: reach))
+    let blocks: RangeSet<Int> = allocated.union(
+      RangeSet(writes.filter { $0.number <= reach }.map(\.range.pages)))
+    let written: RangeSet<Int> = RangeSet(writes.map(\.range)).intersection(RangeSet(0..<sizeOnDisk))
+    take(bytes.intersection(blocks).intersection(written), upTo: last.number, tears: true)
+  }
+
+  /// The disk takes all writes but the end of the last one.
+  mutating func keep(allBut end: Range<Int>) {
+    guard let last = independentWrites.last, last.range.upperBound == end.upperBound else { return }
+    write(upTo: last.number - 1)
+    grow(to: end.lowerBound)
+    let start: Range<Int> = min(last.range.lowerBound, end.lowerBound)..<end.lowerBound
+    take(RangeSet(start), upTo: last.number, tears: true)
+  }
+
+  /// Makes a file what the disk has. Calls `willUndo` while the file is as the change has left it.
+  mutating func undo(in file: inout some UndoTarget, willUndo: (Change) -> Void) throws(Errno) {
     while let change = changes.popLast() {
       willUndo(change)
       try file.clear(change.range.clamped(to: 0..<sizeOnDisk))
-      for bytes in change.old { try bytes.restore(change.range, in: file) }
+      for bytes in change.old { try bytes.restore(change.range, in: &file) }
     }
     try file.resize(to: sizeOnDisk)
     release(from: sizeOnDisk)

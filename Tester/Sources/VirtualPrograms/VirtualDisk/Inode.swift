@@ -1,6 +1,7 @@
 import CEddyVirtualProcess
 import EddyHistory
 import EddyProcess
+import EddyRun
 import EddyTiming
 
 /// A file or a directory of a simulated disk, with its changes that the disk does not have.
@@ -39,6 +40,13 @@ final class Inode {
     var time: Instant
   }
 
+  /// The content that a ``SnapshotWriter`` has last read, and the parts that have changed since.
+  struct Saved {
+    let pages: FilePages
+    let id: BlobID
+    var changed = RangeSet<Int>()
+  }
+
   /// As it was when the disk last met it by a name.
   var status: FileStatus
   /// The name that it got last; nil for the node's directory, and for a file that never had one.
@@ -52,7 +60,9 @@ final class Inode {
   var data: FileData
   var earlyWrites: [EarlyWrite] = []
   var mapping: Mapping?
+  var saved: Saved?
   var wasSynced = false
+  var wasMoved = false
   /// The descriptors that were open when a sync failed, and have not reported it.
   var uninformed: [OpenDescriptor] = []
 
@@ -64,6 +74,8 @@ final class Inode {
   var keptPath: String?
   /// Whether the paths below it are told as absolute ones.
   var isRootOfService = false
+  /// Whether they are told from here on.
+  var isWorkingDirectory: Bool = false
 
   /// - Parameter birth: The number of the change that makes it; 0 if the disk has it.
   init(_ status: FileStatus, at place: Place?, birth: Int = 0) {
@@ -79,7 +91,8 @@ final class Inode {
 
 extension Inode.Place {
   var title: String {
-    directory.place == nil && !directory.isRootOfService ? name : "\(directory.title)/\(name)"
+    directory.isWorkingDirectory || directory.place == nil && !directory.isRootOfService
+      ? name : "\(directory.title)/\(name)"
   }
 }
 

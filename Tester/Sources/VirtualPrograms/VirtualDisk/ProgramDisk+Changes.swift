@@ -33,6 +33,7 @@ extension ProgramDisk {
       let written = range.prefix(count)
       guard !written.isEmpty else { return }
       noticeMappedWrites(of: file, in: written, areKnown: true)
+      file.saved?.changed.insert(contentsOf: written)
       let grows = written.upperBound > size
       // Programs that write in small pieces make one change of them.
       if journal.last > lastCovered, !isDirect,
@@ -66,6 +67,7 @@ extension ProgramDisk {
     of file: Inode, to size: Int, cutting range: Range<Int> = 0..<0, old: [UndoStore.Bytes] = []
   ) {
     let number = journal.add(.resizing, of: file, at: now)
+    file.saved?.changed.insert(contentsOf: size..<Range.everything.upperBound)
     file.data.add(
       .init(number: number, kind: .resizing, start: now, time: now, range: range, old: old, size: size))
   }
@@ -85,20 +87,29 @@ extension ProgramDisk {
   /// - Parameter areKnown: Whether the differences are no new changes.
   func noticeMappedWrites(of file: Inode, in range: Range<Int> = .everything, areKnown: Bool = false) {
     guard let mapping = file.mapping else { return }
-    attempt { () throws(Errno) in
-      for part in mapping.file.differences(from: mapping.copy, in: range.clamped(to: 0..<mapping.file.size)) {
-        if !areKnown {
-          let old = try tree.undoStore.keep(part, of: mapping.copy)
-          file.data.add(
-            .init(
-              number: journal.add(.mappedWrite, of: file, at: now), kind: .mappedWrite, start: mapping.time,
-              time: now,
-              range: part, old: old))
-        }
-        try mapping.copy.write(mapping.file.read(part), at: part.lowerBound)
+    for var change in mappedWrites(of: file, in: range, keepsOld: !areKnown) {
+      if !areKnown {
+        change.number = journal.add(.mappedWrite, of: file, at: now)
+        file.data.add(change)
+      }
+      attempt { () throws(Errno) in
+        try mapping.copy.write(mapping.file.read(change.range), at: change.range.lowerBound)
       }
     }
     if range == .everything { file.mapping?.time = now }
+  }
+
+  /// The differences between a mapped file and its copy, as changes without numbers.
+  func mappedWrites(of file: Inode, in range: Range<Int>, keepsOld: Bool = true) -> [FileData.Change] {
+    guard let mapping = file.mapping else { return [] }
+    let parts: [Range<Int>] = mapping.file.differences(
+      from: mapping.copy, in: range.clamped(to: 0..<mapping.file.size))
+    return parts.map { (part: Range<Int>) -> FileData.Change in
+      let old: [UndoStore.Bytes]? =
+        keepsOld ? attempt { () throws(Errno) in try tree.undoStore.keep(part, of: mapping.copy) } : nil
+      return FileData.Change(
+        number: 0, kind: .mappedWrite, start: mapping.time, time: now, range: part, old: old ?? [])
+    }
   }
 
   /// A program has made a file without a name, which it may give one.
@@ -151,7 +162,7 @@ extension ProgramDisk {
         tree[status.id] = Inode(status, at: place, birth: number)
       }
       let new = after[index].map { tree.inode($0, at: place) }
-      if let new { (new.place, new.isRemoved) = (place, false) }
+      if let new { (new.place, new.isRemoved, new.wasMoved) = (place, false, true) }
       if let old, !after.contains(where: { $0?.id == old.status.id }) {
         guard unname(old, hasLeft: places.count == 2 && !isWithin && (index == 0 || change == .exchange))
         else {

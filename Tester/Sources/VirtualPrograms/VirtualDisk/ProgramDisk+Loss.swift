@@ -3,7 +3,6 @@ import EddyHistory
 import EddyProcess
 import EddyRun
 import EddyTiming
-import EddyWire
 
 extension ProgramDisk {
   /// The most changes that are told of one loss, and about the most of their bytes.
@@ -14,9 +13,15 @@ extension ProgramDisk {
     emptied = []
     scan()
     forgetMappings()
-    if faults.conditions.faults.contains(.tear) { tear() }
+    keepSurvivors()
     lossCount += 1
-    for file in faults.conditions.keptFiles(inLoss: lossCount) { keep(file) }
+    for kept in faults.conditions.keptWrites where kept.firstLoss <= lossCount {
+      if let number = kept.lastChange {
+        journal.writeAll(upTo: min(number, journal.last))
+      } else {
+        keep(kept.file)
+      }
+    }
     let inodes = journal.unsynced.filter(\.isUnsynced)
     tree.findOtherNames(
       of: inodes + inodes.flatMap(\.direntChanges).flatMap { [$0.old, $0.new].compactMap(\.self) })
@@ -32,6 +37,7 @@ extension ProgramDisk {
     journal.clear()
     for sync in syncs.takeAll() { report(sync, .cut) }
     let omitted = max(0, numbers.count - 2 * half)
+    for index in lost.indices { lost[index].change.number = lost[index].number }
     owner.report(now, .loss(lost.sorted { $0.number < $1.number }.map(\.change), omitted: omitted))
   }
 
@@ -94,7 +100,8 @@ extension ProgramDisk {
     let firstResizing = inode.data.changes.first { $0.size != nil }?.number ?? .max
     attempt { () throws(Errno) in
       let file = try RealFile(path, writes: true)
-      try inode.data.undo(in: file) { change in
+      var target: RealFile = file
+      try inode.data.undo(in: &target) { change in
         guard !untold.contains(change.number) else { return }
         // The pieces of a change follow each other, from its end.
         let later = lost.last?.number == change.number ? lost.removeLast().change : nil
@@ -110,96 +117,5 @@ extension ProgramDisk {
       }
     }
     return lost
-  }
-}
-
-// MARK: - Torn writes
-
-extension ProgramDisk {
-  private static let sector = 512
-  /// The most blocks of a file that are drawn one by one.
-  private static let mostBlocks = 1024
-
-  /// The disk takes a random part of what is unsynced. Under ext4 that is a beginning of the journal, and any data; a file
-  /// grows only within that beginning.
-  private func tear() {
-    let open = journal.last - journal.committed
-    let reach =
-      journal.isStrict || losses.chance(0.5) ? journal.last : journal.committed + losses.below(open + 1)
-    journal.commit(upTo: reach)
-    for inode in journal.unsynced {
-      if journal.isStrict {
-        let numbers =
-          (inode.direntChanges.map(\.number) + inode.data.changes.filter { $0.size != nil }.map(\.number))
-        let number = losses.pick([0] + numbers) ?? 0
-        if inode.direntChanges.count > 1, losses.chance(0.5) {
-          reorderEntries(of: inode)
-        } else {
-          tree.commitNames(of: inode, upTo: number)
-        }
-        inode.data.resize(upTo: number)
-      }
-      tear(&inode.data, reach: reach)
-    }
-  }
-
-  /// POSIX promises no order among the entries of a directory, so a random subset of its changes becomes durable. The changes
-  /// of one name keep their order, and a rename stays atomic.
-  private func reorderEntries(of directory: Inode) {
-    var lostNames: Set<String> = []
-    var durable: Set<Int> = []
-    var rest = directory.direntChanges[...]
-    while let number = rest.first?.number {
-      let names = rest.prefix { $0.number == number }.map(\.name)
-      rest = rest.dropFirst(names.count)
-      if lostNames.isDisjoint(with: names), losses.chance(0.5) {
-        durable.insert(number)
-      } else {
-        lostNames.formUnion(names)
-      }
-    }
-    tree.commitNames(of: directory, numbered: durable)
-  }
-
-  private func tear(_ data: inout FileData, reach: Int) {
-    // Data after a resizing is not on the disk without it.
-    let writes = data.changes.prefix { $0.size == nil }.filter { !$0.hasFailed }
-    guard let last = writes.last else { return }
-    let largest = writes.filter { $0.number <= reach }.map(\.range.upperBound).reduce(data.sizeOnDisk, max)
-    var (kept, number) = (RangeSet<Int>(), last.number)
-    switch losses.below(6) {
-    case 0: return
-    case 1: for write in writes { kept.insert(contentsOf: write.range) }
-    // The first writes, and some sectors of the next one.
-    case 2, 3:
-      let index = losses.below(writes.count)
-      let torn = writes[index].range
-      let end = (torn.lowerBound + losses.below(torn.count)) / Self.sector * Self.sector
-      for write in writes[..<index] { kept.insert(contentsOf: write.range) }
-      kept.insert(contentsOf: torn.lowerBound..<max(torn.lowerBound, end))
-      number = writes[index].number
-    case 4: data.grow(to: largest)
-    default:
-      kept = drawBlocks(of: writes.map(\.range))
-      data.grow(to: largest)
-    }
-    kept.formIntersection(RangeSet(0..<largest))
-    data.grow(to: kept.ranges.last?.upperBound ?? 0)
-    data.take(kept, upTo: number, tears: true)
-  }
-
-  /// Half of the sectors or pages that some ranges touch.
-  private func drawBlocks(of ranges: [Range<Int>]) -> RangeSet<Int> {
-    let written = RangeSet(ranges).ranges
-    var size = losses.chance(0.5) ? Self.sector : Range.pageSize
-    while written.reduce(0, { $0 + $1.count }) / size > Self.mostBlocks { size *= 2 }
-    var (kept, next) = (RangeSet<Int>(), 0)
-    for range in written {
-      for start in stride(from: max(next, range.lowerBound / size * size), to: range.upperBound, by: size) {
-        if losses.chance(0.5) { kept.insert(contentsOf: start..<start + size) }
-        next = start + size
-      }
-    }
-    return kept
   }
 }

@@ -48,7 +48,11 @@ package final class ProgramDisk {
   let owner: Owner
   var faults: DiskFaults
   /// Draws what a power loss leaves. It changes no other draw.
-  var losses: SeededGenerator
+  var tear: RandomTear
+  /// The state that `--fault` has named, and the instant of its call.
+  var chosenState: (number: Int, time: Instant)?
+  /// See ``DiskActivity/countOfTooFewStates``.
+  var countOfTooFewStates: Int?
   var lossCount: Int = 0
   private(set) var now = Instant.zero
   private var nextScan = Instant.zero
@@ -78,7 +82,7 @@ package final class ProgramDisk {
     self.tree = tree
     journal = Ext4Journal(tree, isStrict: conditions.isStrict)
     faults = DiskFaults(conditions, random.split())
-    losses = random.split()
+    tear = RandomTear(random.split())
     self.owner = owner
   }
 
@@ -93,6 +97,7 @@ package final class ProgramDisk {
       hasUnsynced: journal.hasUnsynced || !mapped.isEmpty, syncEnd: syncs.first?.end,
       isUnused: journal.last == 0 && mapped.isEmpty)
     activity.isInexact = isInexact
+    activity.countOfTooFewStates = countOfTooFewStates
     return activity
   }
 
@@ -186,9 +191,13 @@ extension ProgramDisk {
   /// From now on, syncs take time and may fail. The first call begins the test, so what the node has set up becomes durable.
   ///
   /// If the test has not waited for a service at all, the service's first start is part of the test, and can be lost.
-  package func beginFaults() {
+  ///
+  /// - Parameter hasRunSetup: Whether a test command has prepared the node's files.
+  package func beginFaults(hasRunSetup: Bool) {
     scan()
-    if !faults.hasBegun, tree.service == nil || firstStart != now { journal.writeAll(upTo: journal.last) }
+    if !faults.hasBegun, tree.service == nil || firstStart != now || hasRunSetup {
+      journal.writeAll(upTo: journal.last)
+    }
     faults.begin()
   }
 

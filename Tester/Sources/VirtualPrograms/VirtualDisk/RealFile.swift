@@ -13,7 +13,7 @@ extension FileStatus {
 }
 
 /// A file of the machine, opened by this process. Beyond its end it has zeros.
-package final class RealFile {
+package final class RealFile: UndoTarget {
   private let descriptor: Descriptor
 
   package init(_ path: String, writes: Bool = false) throws(Errno) {

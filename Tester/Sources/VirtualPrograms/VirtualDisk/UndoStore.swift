@@ -32,7 +32,7 @@ final class UndoStore {
     }
 
     /// Writes those within a part back.
-    func restore(_ part: Range<Int>, in file: RealFile) throws(Errno) {
+    func restore(_ part: Range<Int>, in file: inout some UndoTarget) throws(Errno) {
       let part = range.clamped(to: part)
       guard !part.isEmpty else { return }
       let start = part.lowerBound - range.lowerBound

@@ -93,6 +93,8 @@ package final class TracedNodes: ServiceHosts {
   private var callTraps: [CallTrap] = []
   private var execs = ExecSchedule()
   private var debugSession: DebugSession?
+  private var recording: NodeRecording?
+  private var playback: Playback?
 
   /// - Parameters:
   ///   - names: The nodes' names.
@@ -314,6 +316,21 @@ extension TracedNodes {
   }
 }
 
+// MARK: - Crash states
+
+// To be called before the only node starts.
+extension TracedNodes {
+  /// Makes the test that of `eddy crash`.
+  package func crashCommand() { setup.crashesCommand = true }
+
+  package func record(into recording: NodeRecording) {
+    recording.reset()
+    (self.recording, setup.blobs) = (recording, recording.blobs)
+  }
+
+  package func play(_ playback: Playback) { (self.playback, setup.blobs) = (playback, playback.blobs) }
+}
+
 // MARK: - Debugging
 
 extension TracedNodes {
@@ -457,12 +474,20 @@ extension TracedNodes {
       let first: NodeStep = step.steps.remove(at: index)
       step.steps.insert(first, at: 0)
     }
-    let group = group ?? TracerHandle(setup, seeds: seeds, processor: processor)
-    self.group = group
-    let report = group.carryOut(step)
+    let played: GroupReport = playback?.answer(&step) ?? GroupReport()
+    let report: GroupReport = step.steps.isEmpty ? played : carryOut(step, after: played)
     for state in report.states { nodes[state.node].state = state }
     checkInput()
     return report.reports
+  }
+
+  private func carryOut(_ step: GroupStep, after played: GroupReport) -> GroupReport {
+    let group = group ?? TracerHandle(setup, seeds: seeds, processor: processor)
+    self.group = group
+    var report: GroupReport = group.carryOut(step)
+    recording?.add(step, report)
+    if !played.reports.isEmpty { report.reports = played.reports + report.reports }
+    return report
   }
 
   private func checkInput() {

@@ -32,12 +32,16 @@ package enum TestEngine {
       if let warning = request.sweep.seeds?.warning { observer.print(warning) }
       let session = SimulationSession(test: test, observer: observer)
       if let outcome = test.ending { return try session.concludePreparation(outcome) }
-      if request.listsFaults { return request.isDrawn ? try session.listSites() : session.listFaults() }
-      if request.isSweep, !request.isJob { return try SweepSession(test, observer).run() }
+      if request.listsFaults {
+        return request.project.suite == nil ? try session.listSites() : session.listFaults()
+      }
+      if test.request.isSweep, !request.isJob { return try SweepSession(test, observer).run() }
       return try session.runInTurn()
-    } catch let fault as MissingFault where request.replay != nil {
+    } catch let fault as NothingToTest
+      where request.replay != nil || request.listsFaults && request.project.crash != nil
+    {
       return fault.conclude(observer)
-    } catch let fault as MissingFault {
+    } catch let fault as NothingToTest {
       return SweepSession.concludeWithoutSeeds(.unknown, fault.reason, request, observer)
     } catch let problem as Runner.Problem where problem.isOutOfTime {
       return SweepSession.concludeWithoutSeeds(.unknown, "\(problem)", request, observer)

@@ -105,8 +105,8 @@ public struct TestOptions: Sendable, Equatable {
   package var optionalFaults: [OptionalFault] = []
   /// Whether the test is one program without peers or disks. Its seeds test thread schedules, even if no fault can hit it.
   package var isOneCommand: Bool = false
-  /// Whether the run records the calls of its programs, in which a swarm finds its sites. No flag sets it.
-  package var listsCalls: Bool = false
+  /// What the run records of the calls of its programs; nil for nothing.
+  package var census: CensusRequest?
   /// Whether `eddy challenge` or `eddy grade` has chosen the flags, so that the user cannot change them. No flag sets it.
   package var hasFixedFlags: Bool = false
   package var controlNeeds: [ControlNeed] = []

@@ -19,6 +19,8 @@ package struct ComposeProject {
   var setupTrial: SetupTrial?
   /// Whether runs start with the Python bytecode of an earlier one.
   var sharesBytecode: Bool = true
+  /// The check of `eddy crash` without `--after`.
+  var fileRule: FileRule?
   private(set) var scan = ProjectScan()
   /// What a run depends on in addition to its command and its files, in words. Values of variables may be secrets.
   let dependencies: [String]

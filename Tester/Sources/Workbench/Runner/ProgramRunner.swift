@@ -59,6 +59,7 @@ struct ProgramRunner {
     var same: SimulationPlan = plan
     same.conditions.delaySites = first.plan.conditions.delaySites
     same.options.faults = first.plan.options.faults
+    again.recording = nil
     if programs.verifies, outcome.interruption == nil,
       let (second, others, _) = try run(same, test, in: directory, again, files: files)
     {
@@ -122,9 +123,10 @@ struct ProgramRunner {
   }
 
   private func run(
-    _ plan: SimulationPlan, _ test: ServiceTest?, in directory: DataDirectory, _ settings: RunSettings,
+    _ plan: SimulationPlan, _ original: ServiceTest?, in directory: DataDirectory, _ settings: RunSettings,
     files given: HostFiles? = nil
   ) throws(Runner.Problem) -> Result? {
+    var test: ServiceTest? = original
     let files: HostFiles? = given == nil ? try firstFiles(plan, test, in: directory, settings) : given
     System.raiseDescriptorLimit()
     // A node that ends while it is written to must not end this process.
@@ -188,6 +190,14 @@ struct ProgramRunner {
     }
     if test != nil { nodes.reportExits() }
     if let disks = plan.disks { nodes.giveDisks(disks, folder: directory.path) }
+    if let recording = settings.recording { nodes.record(into: recording) }
+    if let playback = settings.playback { nodes.play(playback) }
+    if test?.composition.hostCommand?.crash != nil {
+      nodes.crashCommand()
+      let volumes: String = "\(directory.path)/\(plan.options.nodes[0])/volumes"
+      test?.concludeCrash =
+        CrashCheck(rule: target.project?.fileRule, playback: settings.playback, volumes: volumes).conclude
+    }
     var certificates = CertificateErrors()
     nodes.didEndProgram = { output, node in
       for line in output { certificates.read(line, of: node) }

@@ -31,6 +31,10 @@ package struct RunSettings {
   var endsSoonAfterSetup: Bool = false
   /// Whether a signal ends a self-driven run with an outcome. The caller must then exit.
   package var isInterruptible = false
+  /// Takes what the only node reports, and its crash states.
+  package var recording: NodeRecording?
+  /// Stands in for that node up to its crash.
+  package var playback: Playback?
   /// The call into a built-in node that is known to trap.
   package var trap: NodeCalls.Trap?
 
@@ -48,7 +52,7 @@ package final class Runner {
     package var isOutOfTime: Bool = false
   }
 
-  package private(set) var target: Target
+  package internal(set) var target: Target
   /// The real time after which a call into a built-in node counts as endless, in seconds.
   package var stepTimeout = 10
   /// The end of `--budget`, while a sweep does the runs that precede its seeds.

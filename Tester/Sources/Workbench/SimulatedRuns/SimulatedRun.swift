@@ -79,7 +79,7 @@ package final class SimulatedRun {
     if serviceHosts != nil, let disks, disks.syncsFail || disks.faults.contains(.full) {
       run.failingDisks = disks
     }
-    hasFaultsAtCalls = run.options.hasFaultsAtCalls || run.options.listsCalls || run.failingDisks != nil
+    hasFaultsAtCalls = run.options.hasFaultsAtCalls || run.options.census != nil || run.failingDisks != nil
     // Only what programs do may depend on more than the seed.
     run.hasPrograms = nodes.reproducibility != nil
     conditions.apply(

@@ -4,6 +4,7 @@ import EddyProcess
 import EddyRunner
 import EddySimulatedRuns
 package import EddyTiming
+package import EddyVerdicts
 
 /// Runs a range of seeds in batches, and adds up what they find. Each batch is a process of its own; `jobs` of them run
 /// at a time.
@@ -20,6 +21,8 @@ package final class SeedSweep {
     package let processor: Int32?
     /// The runs that earlier batches have stored, in any order.
     package var keptRuns: [KeptRun] = []
+    /// The failures that earlier batches have found.
+    package var failures: Set<FailureSignature> = []
   }
 
   /// The seeds of a batch, and those of them that are left for a process.
@@ -87,6 +90,7 @@ package final class SeedSweep {
   package private(set) var keptRuns: [UInt64: KeptRun] = [:]
   /// The names of the known failures. The batches match them, and the sweep points out those that never occur.
   package var knownFailures: [String] = []
+  package var sites: [SiteTrial] = []
   /// The command that repeats the run of a seed, which may take one of these plans; nil if there is none.
   package var command: (_ seed: UInt64, _ plans: [UInt64]) -> String? = { _, _ in nil }
   /// Called when the sweep has progressed, or may have findings to take.
@@ -149,7 +153,8 @@ package final class SeedSweep {
       tally,
       .init(
         seedCount: finished, isComplete: isComplete, isWhole: isWhole, areDrawn: areDrawn,
-        requiresSeen: requiresSeen, knownFailures: knownFailures, needsMostSeeds: needsMostSeeds))
+        requiresSeen: requiresSeen, knownFailures: knownFailures, needsMostSeeds: needsMostSeeds, sites: sites
+      ))
   }
 
   /// What the seeds have found, in their order.
@@ -273,7 +278,9 @@ package final class SeedSweep {
     running.insert(rest.seeds.lowerBound)
     return Job(
       .batch(
-        Batch(seeds: rest.seeds, plans: round.plans, processor: processor, keptRuns: Array(keptRuns.values)),
+        Batch(
+          seeds: rest.seeds, plans: round.plans, processor: processor, keptRuns: Array(keptRuns.values),
+          failures: tally.signatures),
         run: runBatch),
       bounds: bounds,
       reported: { message in

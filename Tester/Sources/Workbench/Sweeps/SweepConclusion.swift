@@ -18,6 +18,7 @@ package struct SweepConclusion {
     var knownFailures: [String] = []
     /// Whether most seeds must have tested enough. Otherwise one is enough.
     var needsMostSeeds = true
+    var sites: [SiteTrial] = []
   }
 
   /// The number of warnings and of notes that the console shows.
@@ -27,7 +28,7 @@ package struct SweepConclusion {
   package var table: CheckTable
   /// The names of the faults of `--suite`, from seed 1 on.
   package var faultNames: [String] = []
-  package var sites: [SiteTrial] = []
+  private let sites: [SiteTrial]
   /// The faults of `--suite` that the seeds leave out, in sentences.
   package var omissions: String?
   /// Whether the command that the user has typed accepts none of the flags that the lines could suggest.
@@ -47,6 +48,7 @@ package struct SweepConclusion {
       isCutShort: tally.isOutOfTime
     ).map(\.text)
     if let gap = tally.budgetGap { missing.insert(gap, at: 0) }
+    if let gap = tally.gap(among: scope.sites) { missing.insert(gap, at: 0) }
     if missing.isEmpty, scope.needsMostSeeds, scope.isWhole,
       let shortage = tally.shortage(among: scope.seedCount)
     {
@@ -71,7 +73,7 @@ package struct SweepConclusion {
     gaps =
       verdict == .unknown && !missing.isEmpty ? (missing.prefix(3) + more).joined(separator: "\n  ") : nil
     lines = tally.evidence.lines
-    (seedCount, isWhole) = (scope.seedCount, scope.isWhole)
+    (seedCount, isWhole, sites) = (scope.seedCount, scope.isWhole, scope.sites)
     self.tally = tally
     table = tally.table(of: scope.seedCount, verdict: verdict, isComplete: scope.isComplete)
     table.doubt = tally.abortReason ?? gaps ?? table.doubt

@@ -83,13 +83,12 @@ package struct SweepSummary {
       tally,
       .init(
         seedCount: done.count, isComplete: isComplete, isWhole: true, areDrawn: first.title.areDrawn,
-        requiresSeen: requiresSeen, knownFailures: knownFailures))
+        requiresSeen: requiresSeen, knownFailures: knownFailures, sites: first.title.sites))
     conclusion.table.title = "\(first.title.command) (eddy \(first.title.version))"
     conclusion.table.arguments = first.title.arguments
     conclusion.table.fallbackFile = first.path
     conclusion.table.warnings += warningsOnFiles
     conclusion.faultNames = first.title.faultNames
-    conclusion.sites = first.title.sites
     conclusion.describeOmissions(of: all, after: omissions)
     return conclusion
   }

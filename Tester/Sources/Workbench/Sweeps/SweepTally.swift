@@ -16,6 +16,9 @@ struct SweepTally {
   /// Whether `--budget` has ended the sweep or a shard, and why that leaves the verdict unknown.
   private(set) var isOutOfTime: Bool = false
   private(set) var budgetGap: String?
+  /// The failures of all seeds so far.
+  private(set) var signatures: Set<FailureSignature> = []
+  private var kindsBySeed: [UInt64: [SweepFinding.Kind]] = [:]
   private var counts: [SweepFinding.Kind: Int] = [:]
   /// By seed, and then by failure.
   private var causes: [UInt64: [FailureSignature: String]] = [:]
@@ -30,6 +33,8 @@ struct SweepTally {
     case .finding(let finding):
       findings.append(finding)
       counts[finding.kind, default: 0] += 1
+      kindsBySeed[finding.seed, default: []].append(finding.kind)
+      signatures.formUnion((finding.signatures ?? []) + (finding.knownSignatures ?? []))
     case .checks(let run):
       guard seedsWithChecks.insert(run.seed).inserted else { return }
       checks.add(run.checks, seed: run.seed, command: run.command)
@@ -85,7 +90,7 @@ struct SweepTally {
   }
 
   func outcome(of seed: UInt64) -> SiteTable.Outcome {
-    let kinds: [SweepFinding.Kind] = findings.filter { $0.seed == seed }.map(\.kind)
+    let kinds: [SweepFinding.Kind] = kindsBySeed[seed] ?? []
     if kinds.contains(.failing) || kinds.contains(.ended) { return .failed }
     if kinds.contains(where: \.isUnknown) { return .unknown }
     return kinds.contains(.known) ? .known : seedsWithEvidence.contains(seed) ? .passed : .notTried
@@ -109,6 +114,14 @@ struct SweepTally {
     guard let first, undecided * 2 > seeds, undecided < seeds else { return nil }
     return
       "\(undecided.grouped) of \(seeds.grouped) seeds tested too little. In seed \(first.seed), \(first.text)"
+  }
+
+  /// The gap of a sweep in which the check of a crash state has not decided. No other seed can make up for that.
+  func gap(among sites: [SiteTrial]) -> String? {
+    let seeds: Set<UInt64> = Set(sites.filter(\.isState).map(\.seed))
+    let open: [SweepFinding] = findings.filter { $0.kind.isUnknown && seeds.contains($0.seed) }
+    guard let first = open.min(by: { $0.seed < $1.seed }) else { return nil }
+    return "\(open.count.counted("crash state")) remained undecided. In seed \(first.seed), \(first.text)"
   }
 
   /// The gap of a sweep in which a known failure has ended every run of a driver.

@@ -146,7 +146,7 @@ struct RecordChecker {
     entries[index].tally.count += 1
     (entries[index].tally.file, entries[index].tally.line) = (finding.file, finding.line)
     entries[index].name = finding.name
-    entries[index].category = .suite
+    entries[index].category = record.hasPasses ? .suite : .crash
     entries[index].time = record.commands[number].end.nanoseconds
     let signature = FailureSignature(finding)
     fail(index, times: 1, finding.story, .command(number), [signature])

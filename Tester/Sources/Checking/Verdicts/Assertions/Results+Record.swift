@@ -19,7 +19,7 @@ extension Results {
     statesCoverage = true
     add(RecordChecker(record, nodes: nodes, hasServices: true))
     addEvidence(recorded, history, record, nodes: nodes)
-    evidence.addCommands(of: record, nodes: nodes)
+    evidence.addCommands(of: record, nodes: nodes, faults: history.faults)
     addOperations(hasChecker: !(checker is NoChecker))
     // Only the driver knows which services are setup jobs.
     for service in recorded == nil ? record.endedServices : [] {

@@ -5,7 +5,12 @@ import EddyTiming
 
 extension Evidence {
   /// Adds how often each test command ran to its end.
-  mutating func addCommands(of record: TestRecord, nodes: [String]) {
+  mutating func addCommands(of whole: TestRecord, nodes: [String], faults: [FaultInterval]) {
+    var record: TestRecord = whole
+    for index in record.commands.indices
+    where whole.isCheckedCrash(whole.commands[index], nodes: nodes, faults) {
+      record.commands[index].ending = .exited(code: 0)
+    }
     func remedy(for killed: [CommandRun]) -> String {
       let failed: CommandRun? = record.endedServices.first { (exit: CommandRun) -> Bool in
         exit.failure != nil && killed.allSatisfy { $0.end >= exit.end }
@@ -24,12 +29,11 @@ extension Evidence {
       }
       let advice: String =
         hasExited ? "Its service exited. Run it in a service that keeps running." : remedy(for: started)
-      let repeats = ["parallel_driver_", "serial_driver_", "anytime_"].contains(where: command.name.hasPrefix)
       let gap =
         "\(title) was killed before it finished\(started.count > 1 ? ", every time it ran" : ""). \(advice)"
       add(
         Item(
-          .command, title, count: count, need: repeats ? .sweep : .run,
+          .command, title, count: count, need: command.repeats ? .sweep : .run,
           gap: count == 0 && !started.isEmpty ? gap : nil, cause: "killed"))
     }
     for (title, runs) in runs.sorted(by: { $0.key < $1.key }) { addSlowKill(among: runs, title: title) }
@@ -83,6 +87,18 @@ extension Evidence {
   }
 }
 
+extension TestRecord {
+  /// Whether a fault has killed a driver at a call of its service, and a final command has checked what that left.
+  fileprivate func isCheckedCrash(_ command: CommandRun, nodes: [String], _ faults: [FaultInterval]) -> Bool {
+    guard command.ending == .killed, command.isDriver, !command.repeats else { return false }
+    let isCrashed: Bool = faults.contains {
+      $0.fault.endsNodes && $0.record.call != nil && $0.start == command.end
+        && $0.record.victims.contains(command.service(among: nodes))
+    }
+    return isCrashed && commands.contains { $0.isFinal && $0.ending != .killed && $0.start >= command.end }
+  }
+}
+
 extension CommandRun {
   /// The name of a test command with its service, such as `finally_check in client`.
   package func title(among nodes: [String]) -> String { "\(name) in \(service(among: nodes))" }
@@ -92,6 +108,10 @@ extension CommandRun {
   }
 
   package var isDriver: Bool { pass == nil && Self.namesDriver(name) }
+
+  fileprivate var repeats: Bool {
+    ["parallel_driver_", "serial_driver_", "anytime_"].contains(where: name.hasPrefix)
+  }
 
   package var isFinal: Bool { pass == nil && ["eventually_", "finally_"].contains(where: name.hasPrefix) }
 

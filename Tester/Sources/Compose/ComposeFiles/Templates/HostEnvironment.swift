@@ -26,7 +26,7 @@ struct HostEnvironment {
   private(set) var shellVariables: [String] = []
 
   init(of command: SuiteCommand, _ file: ComposeFile, notes: Notes) {
-    let line: String = command.arguments.joined(separator: " ")
+    let line: String = (command.arguments + (file.crash?.words ?? [])).joined(separator: " ")
     let expanded: [String] = line.split(separator: "$").dropFirst().map {
       String(decoding: $0.trimmingPrefix("{").utf8.prefix(while: \.isInName), as: UTF8.self)
     }

@@ -8,12 +8,33 @@ struct HostService {
   let file: ComposeFile
   let notes: Notes
 
+  /// Makes the commands of `eddy crash` the whole test.
+  func add(crashing options: CrashOptions, to composition: inout Composition) throws {
+    let number: Int = try add(to: &composition)
+    func step(_ kind: CommandKind, _ name: String, _ text: String?, flag: String) throws -> [TestTemplate
+      .Command]
+    {
+      guard let arguments = try text.map({ try SuiteCommand($0, flag: flag, isOnHost: true).arguments })
+      else { return [] }
+      return [
+        TestTemplate.Command(kind, service: number, path: "/\(kind.rawValue)\(name)", arguments: arguments)
+      ]
+    }
+    let commands: [TestTemplate.Command] =
+      try step(.first, "setup", options.setup, flag: "--setup") + [command.asDriver(in: number)]
+      + step(.eventually, "check", options.check, flag: "--after")
+    composition.templates = [TestTemplate(name: "crash", commands: commands)]
+    composition.services[number].sparedFrom = []
+    composition.hostCommand?.crash = options
+  }
+
   /// Returns its number.
   func add(to composition: inout Composition) throws -> Int {
     guard let directory = Paths.real(file.workingDirectory) else {
       throw Problem("\(command.flag): the working directory no longer exists")
     }
-    try checkProgram(in: directory, services: composition.groups.map(\.name))
+    // A setup may create the program.
+    if file.crash?.setup == nil { try checkProgram(in: directory, services: composition.groups.map(\.name)) }
     let number: Int = composition.services.count
     let name: String = composition.unusedName("host")
     let environment = HostEnvironment(of: command, file, notes: notes)

@@ -11,13 +11,15 @@ struct SuiteCommand {
   let program: String
   let flag: String
 
-  init(_ text: String, flag: String) throws {
+  /// - Parameter isOnHost: Whether the text cannot begin with a service.
+  init(_ text: String, flag: String, isOnHost: Bool = false) throws {
     // Only a single word before the first colon is a service, so `npm run test:e2e` has none.
     let (head, tail) = text.cut(at: ":")
     let words: [String] = head.split(whereSeparator: \.isWhitespace).map(String.init)
-    service = tail != nil && words.count == 1 && words[0].isPlainName ? words[0] : nil
+    service = !isOnHost && tail != nil && words.count == 1 && words[0].isPlainName ? words[0] : nil
     let line: String = service == nil ? text : tail ?? ""
     guard !words.isEmpty, let parsed = CommandWords(line), let first = parsed.words.first else {
+      if isOnHost { throw Problem("\(flag) \(text.quoted): must be a command with balanced quotes") }
       throw Problem(
         "\(flag) \(text.quoted): must be 'COMMAND' or 'SERVICE: COMMAND' with balanced quotes, as in \(flag) 'pytest tests'"
       )
@@ -54,6 +56,12 @@ struct SuiteCommand {
     composition.templates = [TestTemplate(name: "suite", commands: [suite])]
   }
 
+  func asDriver(in service: Int) -> TestTemplate.Command {
+    TestTemplate.Command(
+      .singletonDriver, service: service, path: CommandKind.singletonDriver.rawValue + program,
+      arguments: arguments)
+  }
+
   /// Replaces the drivers of every template with the command of `--run`.
   func addAsDriver(to composition: inout Composition, in number: Int, notes: Notes) throws {
     let name: String = composition.services[number].name
@@ -68,12 +76,9 @@ struct SuiteCommand {
       notes.warn("--run replaces these driver commands, which do not run: \(replaced.listed).")
     }
     if composition.templates.isEmpty { composition.templates = [TestTemplate(name: "run", commands: [])] }
-    let command = TestTemplate.Command(
-      .singletonDriver, service: number, path: CommandKind.singletonDriver.rawValue + program,
-      arguments: arguments)
     for index in composition.templates.indices {
       composition.templates[index].commands.removeAll { kinds.contains($0.kind) }
-      composition.templates[index].commands.append(command)
+      composition.templates[index].commands.append(asDriver(in: number))
     }
     if !composition.services[number].sparedFrom.contains(.kill) {
       composition.services[number].sparedFrom.insert(.kill)

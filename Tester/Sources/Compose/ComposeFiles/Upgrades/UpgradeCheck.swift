@@ -93,7 +93,7 @@ private final class UpgradeCheck {
     switch mount.source {
     case .volume: return "the volume \(fact). Keep such files outside the volume"
     case .path: return "the mount \(fact). Remove the mount, or override volumes under previous"
-    case .memory, .text, .host, .layer: return "the mount \(fact). Remove the mount"
+    case .memory, .text, .host, .layer, .partialCopy: return "the mount \(fact). Remove the mount"
     }
   }
 }

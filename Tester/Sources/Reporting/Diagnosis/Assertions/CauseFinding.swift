@@ -152,9 +152,10 @@ final class CauseFinding {
     let delays: String = race.flatMap { $0.cause.isConfirmed ? " \($0.cause.sentence)" : nil } ?? ""
     let isDiskOpen: Bool = disk?.culprit == nil && disk?.sentences.isEmpty == false
     let calls: String =
-      recording.lastCalls(before: faults[last], namesFiles: isDiskOpen).map { " \($0)" } ?? ""
+      recording.lastCalls(before: faults[last], disk, namesFiles: isDiskOpen).map { " \($0)" } ?? ""
     cause = FailureCause(
-      "\(clause.text)\(rest).\(calls)\(delays)", faults: named.sorted().map { numbers[$0] },
+      "\(clause.text)\(rest).\(disk?.remedy ?? "")\(delays)\(calls)",
+      faults: named.sorted().map { numbers[$0] },
       isConfirmed: confirmation == .confirmed && !clause.isGuess)
   }
 

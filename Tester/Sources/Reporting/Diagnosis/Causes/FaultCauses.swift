@@ -42,11 +42,13 @@ struct FaultCauses {
       recording.disks, of: recording.nodes, isCluster: true, during: span, values: values)
     disk.examine(RunVariant(ofFaults: faults.count), search, deciding: causes.map { faults[$0] })
     account.sentences += disk.sentences + disk.findings
-    if let culprit = disk.culprit { (account.headline, account.isConfirmed) = ("\(culprit.clause).", true) }
+    if let culprit = disk.culprit {
+      (account.headline, account.isConfirmed) = ("\(culprit.clause).\(disk.remedy)", true)
+    }
     // Of several crashes, the last is the one that the node has not recovered from.
     guard let crash = causes.first, account.blamesFaults,
       let calls = recording.lastCalls(
-        before: faults[crash], namesFiles: disk.culprit == nil && !disk.sentences.isEmpty)
+        before: faults[crash], disk, namesFiles: disk.culprit == nil && !disk.sentences.isEmpty)
     else { return }
     account.headline = "\(account.headline ?? "A node crashed between two system calls.") \(calls)"
   }

@@ -61,7 +61,9 @@ extension Recording {
         search.fault(endingNode: node, at: event.time).map { [$0] } ?? [])
       let isRuledOut: Bool = search.hasOccurred { (variant: RunVariant) -> Bool in
         !variant.faults.isSuperset(of: removable)
-          || variant.keptWrites.contains { $0.applies(to: node) && $0.file.isEmpty && $0.firstLoss <= number }
+          || variant.keptWrites.contains {
+            $0.applies(to: node) && $0.file.isEmpty && $0.lastChange == nil && $0.firstLoss <= number
+          }
       }
       if hasLosses, !isRuledOut { open.append(event) }
     }

@@ -5,11 +5,14 @@ package import EddyVerdicts
 /// What the writes that power losses discarded have to do with a failure.
 ///
 /// Every database with a write-ahead log has unsynced files. So a file is accused only if the failure disappears in a rerun
-/// that keeps it, or if no rerun decides and one of its discarded writes contains the lost value.
+/// that keeps it, or if no rerun decides and one of its discarded writes contains the lost value. After a single power loss,
+/// reruns narrow that down to one change.
 final class DiskCause {
   private(set) var culprit: LostFile?
   /// Whether a rerun has identified the culprit.
   private(set) var isConfirmed: Bool = false
+  /// The change without whose loss the failure disappears, if all earlier changes are kept.
+  private(set) var decidingChange: LostChange?
   /// What the reruns have shown.
   private(set) var findings: [String] = []
 
@@ -53,7 +56,8 @@ final class DiskCause {
       accuse(candidates[index])
       findings = [search.disappearance(in: variant([index]), "keeps the writes to that file")]
     }
-    if culprit != nil, isCured([0]) == true { return accuseAlone(0) }
+    let hasOrder: Bool = onlyLoss?.changes.allSatisfy { $0.number > 0 } == true
+    if !hasOrder, culprit != nil, isCured([0]) == true { return accuseAlone(0) }
     let whole: RunVariant = keeping(files, wholeDisks: true, in: failing)
     guard let isNeeded = search.isCured(by: whole) else { return }
     guard isNeeded else {
@@ -64,6 +68,7 @@ final class DiskCause {
       return
     }
     findings = [search.disappearance(in: whole, "keeps the unsynced writes")]
+    if hasOrder, findDecidingChange(in: failing, search) { return }
     var found: Bisection = Bisection(
       Array(candidates.indices), favorite: 0, startsEarly: true, fails: isCured)
     found.minimize(fails: isCured)
@@ -74,6 +79,58 @@ final class DiskCause {
     guard found.undecided.isEmpty else { return }
     let names: String = needed.map { candidates[$0][0].file.file.quotedFileName }.enumerated(limit: 4)
     findings = [search.disappearance(in: variant(needed), "keeps the writes to \(names)")]
+  }
+
+  /// Nil if the run has other power losses that have discarded changes.
+  private var onlyLoss: NodeDisk.Loss? {
+    let isOnly: Bool = files.allSatisfy { $0.disk.name == files[0].disk.name }
+    return isOnly && files[0].disk.losses.count(where: { $0.count > 0 }) == 1 ? files[0].loss : nil
+  }
+
+  /// Keeps the lost changes from the first one on, and looks for the one with which the failure disappears. Later changes may
+  /// hide the damage too, but the program has relied on this one.
+  private func findDecidingChange(in failing: RunVariant, _ search: CauseSearch) -> Bool {
+    guard let changes = onlyLoss?.changes else { return false }
+    func variant(_ index: Int) -> RunVariant {
+      var variant: RunVariant = failing
+      variant.keptWrites = [KeptWrites(node: files[0].disk.name, lastChange: changes[index].number)]
+      return variant
+    }
+    var (fails, passes): (Int, Int) = (-1, changes.count - 1)
+    while passes - fails > 1 {
+      let middle: Int = (fails + passes) / 2
+      switch search.answer(variant(middle)) {
+      case .unknown: return false
+      case .passes: passes = middle
+      case .same, .other: fails = middle
+      }
+    }
+    // Only a rewrite makes up for a failed fsync.
+    guard search.isCured(by: variant(passes)) == true else { return false }
+    let change: LostChange = changes[passes]
+    (culprit, decidingChange, isConfirmed) = (LostFile(of: change, in: files[0]), change, true)
+    findings = [search.disappearance(in: variant(passes), "keeps the changes up to that one")]
+    return true
+  }
+
+  /// A sentence on the ``decidingChange``, after a space; empty if there is none.
+  var remedy: String {
+    guard let change = decidingChange else { return "" }
+    let name: String = change.file.quotedFileName
+    let what: String =
+      switch change.kind {
+      case .write:
+        "the write of \(change.range.count.counted("byte")) at offset \(change.range.lowerBound.grouped) of \(name)"
+      case .mappedWrite: "a write to the memory map of \(name)"
+      case .resizing: "the new size of \(name)"
+      case .creation: "the creation of \(name)"
+      case .renaming: "the rename of \(change.formerName?.quotedFileName ?? "a file") to \(name)"
+      case .removal: "the deletion of \(name)"
+      }
+    let call: String =
+      change.isOfName
+      ? "an fsync of the directory" : "an \(change.kind == .mappedWrite ? "msync" : "fsync") of the file"
+    return " It lost \(what), which is durable only after \(call)."
   }
 
   /// What the culprit lost. Without a culprit, the files that no rerun has cleared.

@@ -9,12 +9,26 @@ final class LostFile {
   let file: FileLoss
   /// A discarded change that contains one of the lost values.
   let changeWithValue: LostChange?
+  /// The change that reruns have singled out.
+  private var decidingChange: LostChange?
+
+  /// The file of a change, in the same power loss as another file.
+  convenience init(of change: LostChange, in other: LostFile) {
+    let changes: [LostChange] = other.loss.changes.filter { $0.file == change.file }
+    self.init(other.disk, other.loss, FileLoss(file: change.file, changes: changes), [])
+    decidingChange = change
+  }
 
   private init(_ disk: NodeDisk, _ loss: NodeDisk.Loss, _ file: FileLoss, _ values: [LostValue]) {
     (self.disk, self.loss, self.file) = (disk, loss, file)
     let sought: [LostValue] = values.filter { $0.span.contains(loss.time) }
     let changes: [LostChange] = file.changes.filter { !$0.isOfName } + file.changes.filter(\.isOfName)
-    changeWithValue = file.isTextLog ? nil : changes.first { change in sought.contains { $0.isIn(change) } }
+    changeWithValue =
+      file.isTextLog
+      ? nil
+      : changes.first { change in
+        sought.contains { $0.isIn(change) && !$0.hasEarlierSuspect(than: change, in: loss) }
+      }
   }
 
   /// The order only decides what a rerun tries first: the files with a lost value, and then the first ones of each loss.
@@ -41,7 +55,7 @@ final class LostFile {
   /// The change that shows the mistake. A failed fsync leaves a hole that can hide later writes.
   private var change: LostChange {
     let changes: [LostChange] = file.changes
-    return changeWithValue ?? changes.first { $0.cause == .syncFailed } ?? changes.first {
+    return decidingChange ?? changeWithValue ?? changes.first { $0.cause == .syncFailed } ?? changes.first {
       $0.cause == .directoryUnsynced
     }
       ?? changes.first { !$0.isOfName } ?? changes[0]
@@ -97,5 +111,13 @@ final class LostFile {
       lost,
       "\(hasFailed ? "An fsync of the file failed" : "\(disk.name) last fsynced the file") at \(sync.end.seconds).",
     ]
+  }
+}
+
+extension LostValue {
+  /// Whether a change only repeats the value after its acknowledgement, and a change of its own write was lost too.
+  fileprivate func hasEarlierSuspect(than change: LostChange, in loss: NodeDisk.Loss) -> Bool {
+    guard let written, change.start > written else { return false }
+    return loss.changes.contains { $0.time >= span.lowerBound && $0.start <= written }
   }
 }

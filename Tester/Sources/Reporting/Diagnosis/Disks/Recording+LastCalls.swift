@@ -2,28 +2,57 @@ import EddyHistory
 import EddyTiming
 
 extension Recording {
+  /// The most calls that are listed before a crash, and after the call whose change was lost.
+  private static let callLimit: (last: Int, afterCulprit: Int) = (6, 2)
+
   /// Sentences on where a program was when a fault crashed it; nil unless the fault started at a call.
   ///
-  /// - Parameter namesFiles: Whether to add the files that a power loss has damaged.
-  func lastCalls(before fault: FaultInterval, namesFiles: Bool) -> String? {
+  /// - Parameters:
+  ///   - disk: What the crash has discarded.
+  ///   - namesFiles: Whether to add the files that a power loss has damaged.
+  func lastCalls(before fault: FaultInterval, _ disk: DiskCause?, namesFiles: Bool) -> String? {
     guard fault.record.call != nil, let node = fault.record.victims.first.flatMap(nodes.firstIndex) else {
       return nil
     }
-    var (calls, files): (LastCalls?, [String]) = (nil, [])
+    var (calls, lost): (LastCalls?, [LostChange]) = (nil, [])
     for event in disks.events where event.node == node && event.time == fault.start {
       if case .crash(let found) = event.kind { calls = found }
-      if case .loss(let changes, _) = event.kind { files = changes.map(\.file).uniqued() }
+      if case .loss(let changes, _) = event.kind { lost = changes }
     }
     guard let calls, !calls.made.isEmpty else { return nil }
     func quoted(_ call: String) -> String { "`\(call.visible(limit: 160))`" }
+    let start: String = "The last \(calls.made.count == 1 ? "call" : "calls") of \(nodes[node])"
+    let table: [String] = Self.table(of: calls.steps, lost: lost, culprit: disk?.decidingChange?.number)
     let list: String = calls.made.map(quoted).enumerated(limit: .max)
+    let files: [String] = lost.map(\.file.quotedFileName).uniqued()
     let sentences: [String?] = [
-      "The last \(calls.made.count == 1 ? "call" : "calls") of \(nodes[node]) \(calls.made.count == 1 ? "was" : "were") \(list).",
-      calls.next.map { "It crashed before \(quoted($0))." },
-      namesFiles && !files.isEmpty
-        ? "It had not yet synced \(files.map(\.quotedFileName).enumerated(limit: 3))." : nil,
+      table.isEmpty ? "\(start) \(calls.made.count == 1 ? "was" : "were") \(list)." : nil,
+      calls.next.map { "\(table.isEmpty ? "It" : nodes[node]) crashed before \(quoted($0))." },
+      namesFiles && !files.isEmpty ? "It had not yet synced \(files.enumerated(limit: 3))." : nil,
       calls.isInSetup ? "This was its first start, so no data was at stake yet." : nil,
+      table.isEmpty ? nil : "\(start):".quoting(table),
     ]
     return sentences.compactMap(\.self).joined(separator: " ")
+  }
+
+  /// The last calls, and those around the deciding one. Empty if none of the calls has made a lost change.
+  private static func table(of steps: [LastCalls.Step], lost: [LostChange], culprit: Int?) -> [String] {
+    func step(of number: Int) -> Int? { steps.lastIndex { $0.lastChange < number } }
+    var marks: [Int: String] = [:]
+    // A write to a mapped file belongs to no call.
+    for change in lost where change.kind != .mappedWrite {
+      guard let index = step(of: change.number), marks[index] != "torn" else { continue }
+      marks[index] = change.isTorn ? "torn" : "lost"
+    }
+    guard let anchor = culprit.flatMap(step) ?? marks.keys.min(), !marks.isEmpty else { return [] }
+    let shown: [Int] = steps.indices.filter {
+      $0 >= steps.count - callLimit.last || (anchor - 1...anchor + callLimit.afterCulprit).contains($0)
+    }
+    return shown.flatMap { (index: Int) -> [String] in
+      let isAfterGap: Bool = index > shown[0] && !shown.contains(index - 1)
+      return (isAfterGap ? ["      …"] : []) + [
+        "\(marks[index] ?? "    ")  \(steps[index].call.visible(limit: 160))"
+      ]
+    }
   }
 }

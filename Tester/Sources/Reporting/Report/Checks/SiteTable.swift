@@ -35,6 +35,21 @@ package struct SiteTable {
     "\(trials.count == 1 ? "seed" : "seeds") \(trials.map { "\($0.seed)" }.enumerated(limit: 6))"
   }
 
+  /// Nil for a cluster, whose sites have only a few of their states.
+  private func coverageOfStates(rest: [SiteTrial]) -> String? {
+    let (states, others) = (results.filter(\.trial.isState), results.filter { !$0.trial.isState })
+    guard !states.isEmpty else { return nil }
+    let checked: [SiteTrial] = states.filter { $0.outcome != .notTried }.map(\.trial)
+    var text: String =
+      "Checked \(checked.count.grouped) of \(states.count.counted("crash state")) at \(Set(checked.map(\.site)).count.counted("site"))"
+    if !others.isEmpty {
+      text +=
+        ", and tried \(others.count { $0.outcome != .notTried }.grouped) of \(others.count.counted("other fault"))"
+    }
+    guard let first = rest.first, let last = rest.last, !isPart else { return text + "." }
+    return text + ". To check the rest, use --seeds \(first.seed)..\(last.seed)."
+  }
+
   var lines: [String] {
     guard !results.isEmpty else { return [] }
     let total: Int = Set(results.map(\.trial.site)).count
@@ -47,7 +62,7 @@ package struct SiteTable {
         "Tried \(Set(tried.map(\.site)).count.grouped) of \(total.counted("site")), with \(tried.count.grouped) of \(results.count.counted("fault"))."
       if !isPart { coverage += " To try the rest, use --seeds \(first.seed)..\(last.seed)." }
     }
-    var lines: [String] = [coverage]
+    var lines: [String] = [coverageOfStates(rest: rest) ?? coverage]
     if rest.isEmpty, trials(.failed).isEmpty, results.contains(where: \.trial.followsExt4) {
       lines.append(
         "Power losses kept what ext4 keeps. To keep only what POSIX guarantees, add --disk-faults strict.")
@@ -77,10 +92,14 @@ package struct SiteTable {
           row.element("td") { $0.element("code", text: site) }
           for fault in faults {
             row.element("td") { cell in
-              guard let (trial, outcome) = bySite[site]?.first(where: { $0.trial.fault == fault }) else {
-                return
+              let own: [(trial: SiteTrial, outcome: Outcome)] = (bySite[site] ?? []).filter {
+                $0.trial.fault == fault
               }
-              let text: String = "\(outcome.rawValue): seed \(trial.seed)"
+              guard let outcome = own.map(\.outcome).min() else { return }
+              let alike: [SiteTrial] = own.filter { $0.outcome == outcome }.map(\.trial)
+              let trial: SiteTrial = alike.first { links[$0.seed] != nil } ?? alike[0]
+              let count: String = "\(alike.count.grouped) of \(own.count.grouped)"
+              let text: String = "\(outcome.rawValue): \(own.count > 1 ? count : "seed \(trial.seed)")"
               guard let link = links[trial.seed] else {
                 return cell.element("span", ["class": outcome.style], text: text)
               }

@@ -33,6 +33,12 @@ bool eddy_disk_find_difference(int32_t file, int32_t other, int64_t *start, int6
 /// Makes a directory with exactly these permissions, and with this owner if this process may set it.
 int32_t eddy_disk_make_directory(const char *path, uint32_t permissions, uint32_t owner, uint32_t group);
 
+/// Sets the permissions of a file, and its owner if this process may. A symbolic link is not followed.
+int32_t eddy_disk_set_access(const char *path, uint32_t permissions, uint32_t owner, uint32_t group);
+
+/// Makes a named pipe, or a socket on which nobody listens.
+int32_t eddy_disk_make_special(const char *path, bool is_pipe);
+
 void eddy_directory_seek(int32_t directory, int64_t position);
 
 /// Seeks in a directory that another process can list for its owner. False for /proc/sys/net, which shows the reader's network

@@ -1,3 +1,4 @@
+import EddyHistory
 import EddyRun
 import EddyText
 import EddyTiming
@@ -13,6 +14,8 @@ struct FaultPoint {
   /// Whether the call is on the client's side of a connection.
   var isRequest = false
   var disk: DiskUse = []
+  /// The number of the disk's last change before the call.
+  var lastChange: Int = 0
 
   var text: String { object.isEmpty ? call.kind.rawValue : "\(call.kind.rawValue) \(object)" }
 
@@ -34,9 +37,16 @@ struct FaultPoints {
   /// A selected call that is still running.
   struct Pending {
     let thread: VirtualThread
-    let owners: [CallTrap.Owner]
+    let traps: [CallTrap]
     let trapped: TrappedCall
     let call: Syscall?
+  }
+
+  /// A running call after which a census records a crash point.
+  struct OpenPoint {
+    let thread: VirtualThread
+    let call: TrappedCall
+    let request: CensusRequest
   }
 
   /// A trap that has selected a visit, and whether it stops the thread.
@@ -48,9 +58,14 @@ struct FaultPoints {
   }
 
   private static let recentLimit: Int = 4
+  private static let stepLimit: Int = 200
 
   var report: (NodeEvent) -> Void = { _ in }
   var pending: [Pending] = []
+  var open: [OpenPoint] = []
+  var hasCrashPoint: Bool = false
+  /// More of the ``recent`` calls.
+  private(set) var steps: [(call: NamedCall, lastChange: Int)] = []
   private(set) var traps: [CallTrap] = []
   /// The node's last calls on files and sends, without repetitions.
   private(set) var recent: [NamedCall] = []
@@ -64,10 +79,11 @@ struct FaultPoints {
     if !self.traps.contains(where: { owners.contains($0.owner) }) { predecessors = [:] }
     self.traps = traps
     counts = counts.filter { owners.contains($0.key) }
-    pending.removeAll { entry in !entry.owners.contains { owners.contains($0) } }
+    pending.removeAll { entry in !entry.traps.contains { owners.contains($0.owner) } }
+    if traps.isEmpty { open = [] }
   }
 
-  mutating func noteStart() { (recent, predecessors) = ([], [:]) }
+  mutating func noteStart() { (recent, steps, predecessors) = ([], [], [:]) }
 
   /// Counts a visit, and returns the traps that select it.
   mutating func visit(_ point: FaultPoint, key: UInt64, by thread: VirtualThread, at now: Instant) -> (
@@ -89,12 +105,27 @@ struct FaultPoints {
     return (call, hits)
   }
 
+  /// Notes a call that no trap has stopped.
+  mutating func noteCall(at point: FaultPoint) {
+    guard point.call.kind.isOfFile || point.call.kind == .send else { return }
+    if recent.last != point.call { recent = recent.suffix(Self.recentLimit - 1) + [point.call] }
+    endStep(lastChange: point.lastChange)
+    if steps.count == 2 * Self.stepLimit { steps.removeFirst(Self.stepLimit) }
+    steps.append((point.call, point.lastChange))
+  }
+
+  /// Drops the last step if it only repeats the one before. The disk makes one change of consecutive writes.
+  mutating func endStep(lastChange: Int) {
+    guard let last = steps.last, last.lastChange == lastChange, steps.dropLast().last?.call == last.call
+    else { return }
+    steps.removeLast()
+  }
+
   /// Calls on files follow each other, whatever was sent in between. Otherwise each would be a site several times.
   private mutating func follow(_ call: NamedCall, in process: VirtualProcess) -> CallSite {
     let (file, hasSent) = predecessors[Int(process.innerID)] ?? (nil, false)
     if call.kind.isOfFile || call.kind == .send {
       predecessors[Int(process.innerID)] = call.kind == .send ? (file, true) : (call, false)
-      if recent.last != call { recent = recent.suffix(Self.recentLimit - 1) + [call] }
     }
     let previous: NamedCall? = hasSent && !call.kind.isOfFile ? NamedCall(.send) : file
     return CallSite(call, following: previous.map { .call($0) } ?? .nothing)

@@ -32,6 +32,8 @@ final class Scheduler {
   private var paused: [VirtualThread]?
   /// The runnable threads of the processes that a signal has stopped.
   private var held: [VirtualThread] = []
+  /// No thread gets a turn before this time.
+  private var haltEnd: Instant = .zero
   private var wakeUps = TimerQueue<VirtualThread>()
   private var sleepers: [Int32: VirtualThread] = [:]
   /// The thread that runs, or that ran last.
@@ -49,7 +51,7 @@ final class Scheduler {
   var isPaused: Bool { paused != nil }
 
   /// The time at which a thread can run next.
-  var nextDeadline: Instant? { queue.isEmpty ? wakeUps.nextDeadline : now }
+  var nextDeadline: Instant? { queue.isEmpty ? wakeUps.nextDeadline : max(now, haltEnd) }
 
   func isSleeping(_ thread: VirtualThread) -> Bool { sleepers[thread.id] === thread }
 
@@ -116,6 +118,9 @@ final class Scheduler {
     for thread in threads { enqueue(thread) }
   }
 
+  /// Unlike a pause, this leaves no trace in the threads or in their order.
+  func halt(for duration: Duration) { haltEnd = now + duration }
+
   func pause() { paused = (paused ?? []) + queue.removeAll() }
 
   func unpause() { for thread in paused.take() ?? [] { enqueue(thread) } }
@@ -127,6 +132,7 @@ final class Scheduler {
   func reset() {
     current = nil
     paused = nil
+    haltEnd = .zero
     backoff = PreemptionBackoff()
     budget = CPUBudget()
   }
@@ -171,7 +177,7 @@ final class Scheduler {
 
   /// Gives the next runnable thread a turn. Returns false if no thread is runnable.
   func runNextTurn() -> Bool {
-    guard let thread = queue.next() else { return false }
+    guard now >= haltEnd, let thread = queue.next() else { return false }
     thread.isQueued = false
     current = thread
     freeFileAccesses = 0

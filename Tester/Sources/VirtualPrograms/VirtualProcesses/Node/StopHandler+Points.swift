@@ -1,3 +1,4 @@
+import EddyHistory
 import EddyProcess
 import EddyRun
 import EddyServices
@@ -20,6 +21,7 @@ extension StopHandler {
     let isRepeated = thread.repeatsCall
     thread.repeatsCall = false
     guard !isRepeated, watchesPoints else { return false }
+    closeCrashPoint(of: thread, .newest)
     if let index = points.pending.firstIndex(where: { $0.thread === thread }) {
       let pending = points.pending.remove(at: index)
       var trapped: TrappedCall = pending.trapped
@@ -28,15 +30,15 @@ extension StopHandler {
       {
         trapped.text = point.text
       }
-      trapped.recent = points.recent
       let next: NamedCall? = Ptrace.call(of: thread.id).flatMap { faultPoint(of: $0, thread) }?.call
-      trapped.next = next?.kind == .log ? nil : next
-      hold(thread, at: trapped, for: pending.owners, .restart)
+      trapped.next = next?.kind == .log || next?.kind == .exit ? nil : next
+      hold(thread, at: trapped, for: pending.traps, .restart)
       return true
     }
-    guard let call = Ptrace.call(of: thread.id), let point = faultPoint(of: call, thread) else {
+    guard let call = Ptrace.call(of: thread.id), var point = faultPoint(of: call, thread) else {
       return false
     }
+    point.lastChange = disk?.countChanges() ?? 0
     thread.repeatsCall = holds(thread, at: point, call: call, resumption: .restart)
     return thread.repeatsCall
   }
@@ -50,24 +52,58 @@ extension StopHandler {
     var (trapped, hits) = points.visit(point, key: key, by: thread, at: scheduler.now)
     trapped.isByTest = table.sessions[thread.process.id] != nil
     report(trapped, to: hits.filter { !$0.stops }.map(\.trap.owner))
-    let before: [CallTrap.Owner] = hits.filter { $0.stops && $0.trap.stopsBefore }.map(\.trap.owner)
-    let after: [CallTrap.Owner] = hits.filter { $0.stops && !$0.trap.stopsBefore }.map(\.trap.owner)
-    if !after.isEmpty {
-      points.pending.append(FaultPoints.Pending(thread: thread, owners: after, trapped: trapped, call: call))
+    for hit in hits {
+      if case .sites(let request) = hit.trap.selection { noteCensusVisit(trapped, by: thread, request) }
     }
-    guard !before.isEmpty else { return delays(thread, before: point, key: key, resumption) }
+    let before: [CallTrap] = hits.filter { $0.stops && $0.trap.stopsBefore }.map(\.trap)
+    let after: [CallTrap] = hits.filter { $0.stops && !$0.trap.stopsBefore }.map(\.trap)
+    if !after.isEmpty {
+      points.pending.append(FaultPoints.Pending(thread: thread, traps: after, trapped: trapped, call: call))
+    }
+    defer { points.noteCall(at: point) }
+    guard !before.isEmpty else {
+      return point.call.kind != .exit && delays(thread, before: point, key: key, resumption)
+    }
+    trapped.next = point.call.kind == .exit ? nil : point.call
     hold(thread, at: trapped, for: before, resumption)
     return true
   }
 
+  /// Takes a write that now waits for the disk, as with `O_SYNC`. Its crash states are those of this moment, in which it can
+  /// still be torn.
+  func noteSynchronousWrite(by thread: VirtualThread) {
+    closeCrashPoint(of: thread, .all)
+    guard
+      let index = points.pending.firstIndex(where: {
+        $0.thread === thread && $0.traps.contains { $0.state != nil }
+      })
+    else { return }
+    let pending: FaultPoints.Pending = points.pending.remove(at: index)
+    report(stop: pending.trapped, to: pending.traps)
+  }
+
   private func hold(
-    _ thread: VirtualThread, at call: TrappedCall, for owners: [CallTrap.Owner], _ resumption: Resumption?
+    _ thread: VirtualThread, at call: TrappedCall, for traps: [CallTrap], _ resumption: Resumption?
   ) {
-    report(call, to: owners)
+    report(stop: call, to: traps)
     scheduler.sleep(thread, resumption, for: Self.holdTime)
   }
 
-  private func report(_ call: TrappedCall, to owners: [CallTrap.Owner]) {
+  private func report(stop: TrappedCall, to traps: [CallTrap]) {
+    for trap in traps where trap.haltsNode {
+      // What the node has said before the crash counts.
+      output.finishTurn()
+      scheduler.halt(for: Self.holdTime)
+      if let state = trap.state { disk?.chooseState(state) }
+    }
+    var call: TrappedCall = stop
+    call.recent = points.recent
+    points.endStep(lastChange: disk?.countChanges() ?? 0)
+    call.steps = points.steps.map { LastCalls.Step(call: $0.call.description, lastChange: $0.lastChange) }
+    report(call, to: traps.map(\.owner))
+  }
+
+  func report(_ call: TrappedCall, to owners: [CallTrap.Owner]) {
     for owner in owners { points.report(NodeEvent(.trapped(owner), bytes: IPCMessage(call).bytes)) }
   }
 
@@ -83,6 +119,10 @@ extension StopHandler {
       let peer: String = endpoint.peer.map { setup.hosts.names[$0] } ?? ""
       let named = NamedCall(call.number == .connect ? .connect : .send, target: peer)
       return FaultPoint(call: named, object: peer.isEmpty ? "" : "to \(peer)", isRequest: endpoint.isClient)
+    case .exit_group:
+      let isCommand: Bool = table.sessions[process.id]?.process === process
+      return isCommand && points.traps.contains(where: \.watchesExits)
+        ? FaultPoint(call: NamedCall(.exit)) : nil
     default: break
     }
     guard call.number.traits.usesDisk, let fileCall = FileCall(call, host, process) else { return nil }
@@ -119,7 +159,12 @@ extension StopHandler {
 
   /// A file's name that is the same in each run and on each replica. The data directory itself is `.`.
   private func siteName(_ path: String) -> String {
-    guard setup.services == nil else { return path }
+    if let service = setup.services?.all[node.number] {
+      guard setup.crashesCommand, let inside = path.path(below: service.program.workingDirectory) else {
+        return path
+      }
+      return inside.isEmpty ? "." : String(inside.dropFirst())
+    }
     let inside: String? = setup.dataDirectory.flatMap { path.path(below: "\($0)/\(node.name)") }
     let names: [Substring] = (inside ?? path).split(separator: "/")
     return names.isEmpty ? "." : names.suffix(inside == nil ? 1 : names.count).joined(separator: "/")

@@ -306,7 +306,9 @@ extension StopHandler {
         return run(thread)
       }
       if finalResult != result { Ptrace.setResult(finalResult, of: thread.id) }
-      return time > .zero ? scheduler.sleep(thread, nil, for: time) : run(thread)
+      guard time > .zero else { return run(thread) }
+      noteSynchronousWrite(by: thread)
+      return scheduler.sleep(thread, nil, for: time)
     }
   }
 

@@ -51,7 +51,7 @@ extension TracedNode {
       for process in table.processes { process.random.mix(entropy) }
     case .processingDelay(let delay): processingDelay = delay
     case .hostFaults(let areAllowed):
-      if areAllowed { disk?.beginFaults() } else { disk?.endFaults() }
+      if areAllowed { disk?.beginFaults(hasRunSetup: setup.crashesCommand) } else { disk?.endFaults() }
       table.delays?.allowLongDelays(areAllowed, at: scheduler.now)
     case .tcpFault(let fate, let share, let seed):
       var message = IPCMessage(command.bytes)
@@ -75,6 +75,10 @@ extension TracedNode {
     case .outcome(.fillDisk(let end), _): disk?.fill(until: end)
     case .outcome(.stall(let end), let id):
       for thread in table.processes.flatMap(\.threads) where thread.id == id { thread.stallEnd = end }
+    case .restore(let snapshot, let earlier):
+      guard let blobs = setup.blobs else { preconditionFailure("only a saved state can be restored") }
+      disk?.restore(DiskSnapshot(snapshot, in: blobs))
+      output.lastCommandOutput = earlier == 0 ? [] : blobs.bytes(of: earlier)
     case .inspect: inspect(after: nil)
     }
   }

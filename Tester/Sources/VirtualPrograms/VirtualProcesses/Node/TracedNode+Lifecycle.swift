@@ -13,6 +13,9 @@ import EddyWire
 // MARK: - Starting programs
 
 extension TracedNode {
+  /// The file in which the check of `eddy crash` finds what the crashed command had printed.
+  private static let outputPath: String = "/dev/.eddy-command-output"
+
   /// Sets the monotonic clocks while no process runs. The wall clock stays as it is.
   func setUptime(_ uptime: Duration) {
     let wallTime: Int = kernel.wallTime
@@ -74,12 +77,18 @@ extension TracedNode {
         }
         program.arguments = line.words
       }
+      if setup.crashesCommand, let root = namespaces?.files.path {
+        let file: Descriptor = try FileSystem.open(root + Self.outputPath, for: .replace)
+        try output.lastCommandOutput.withUnsafeBytes { try file.writeAll($0) }
+        program.environment.append("EDDY_OUTPUT=\(Self.outputPath)")
+      }
       let null = try Descriptor.null()
       let session = try ExecSession(command) { pipe in
         let id: Int32 = try table.spawn(program, streams: (null.number, pipe, pipe), incarnation: incarnation)
         return addProgram(id: id, isUnderTest: command.purpose.isUnderTest)
       }
       session.firstLine = output.lineCount
+      if setup.crashesCommand { session.completeLines = [] }
       guard let process = session.process else { return }
       table.sessions[process.id] = session
       table.watchForTests(in: process)
@@ -304,6 +313,7 @@ extension TracedNode {
         DiskTree(folder: "\($0.folder)/\($0.all[node].name)", name: "volumes", ofService: name)
       }
       ?? DiskTree(folder: folder, name: name)
+    if setup.crashesCommand { tree.workingDirectory = setup.services?.all[node].program.workingDirectory }
     return ProgramDisk(conditions.of(node: name), below: tree, seed: seed, owner: owner)
   }
 }

@@ -24,6 +24,10 @@ final class ExecSession {
   var firstLine: Int = 0
   private(set) var excerpt = OutputExcerpt()
   var tests = TestOutcomeReader()
+  /// Nil unless it keeps its whole output.
+  var completeLines: [UInt8]?
+
+  var wholeOutput: [UInt8] { (completeLines ?? []) + lines.unfinishedLine(atMost: .max) }
 
   /// Calls `start` with the descriptor for the program's output, which is closed afterwards.
   init(_ program: SideProgram, start: (Int32) throws -> VirtualProcess) throws {
@@ -56,8 +60,15 @@ final class ExecSession {
       if purpose.isUnderTest { tests.take(text) }
     }
     func leaveOut(_ length: Int) { Array(NodeStreams.note(onLineOf: length).utf8).withUnsafeBytes(take) }
-    let count = NodeStreams.read(output, 0, &lines, take, leaveOut, awaitsEnd: true).count
-    if isLast, case .complete(let bytes)? = lines.finish() { take(bytes) }
+    func takeLine(_ bytes: UnsafeRawBufferPointer) {
+      completeLines? += bytes + [UInt8(ascii: "\n")]
+      take(bytes)
+    }
+    let count = NodeStreams.read(output, 0, &lines, takeLine, leaveOut, awaitsEnd: true).count
+    if isLast, case .complete(let bytes)? = lines.finish() {
+      completeLines? += bytes
+      take(bytes)
+    }
     return count > 0
   }
 }

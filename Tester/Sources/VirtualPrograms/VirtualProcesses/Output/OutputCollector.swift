@@ -25,6 +25,9 @@ final class OutputCollector {
   /// Called before the node's messages are reported.
   var willReportMessages: () -> Void = {}
 
+  /// What the last test command of `eddy crash` that has ended had printed.
+  var lastCommandOutput: [UInt8] = []
+
   /// The number of log lines that were reported since the main program started.
   private(set) var lineCount: Int = 0
   private var unreported = UnreportedLines()
@@ -121,6 +124,7 @@ final class OutputCollector {
     drain(session, isLast: true)
     reportLines(of: session)
     session.process = nil
+    if session.purpose.isUnderTest { lastCommandOutput = session.wholeOutput }
     let tests: TestOutcome = session.tests.outcome
     if tests != TestOutcome() {
       report(NodeEvent(.ranTests(session.purpose), bytes: IPCMessage(tests).bytes))
@@ -146,6 +150,9 @@ final class OutputCollector {
     if purpose == nil { testsOfMain = TestOutcomeReader() }
     report(NodeEvent(.ended(purpose), bytes: IPCMessage(ending, output: output).bytes))
   }
+
+  /// What the running test command of `eddy crash` has printed so far.
+  var commandOutput: [UInt8] { currentSession?.wholeOutput ?? [] }
 
   private var currentSession: ExecSession? {
     table.sessions.isEmpty ? nil : scheduler.current.flatMap { table.sessions[$0.process.id] }

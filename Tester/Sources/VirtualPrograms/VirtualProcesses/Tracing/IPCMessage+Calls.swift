@@ -1,3 +1,4 @@
+import EddyHistory
 import EddyRun
 import EddyTiming
 
@@ -8,6 +9,7 @@ extension IPCMessage {
 
   mutating func put(trap: CallTrap) {
     put((trap.owner, trap.node, trap.period, trap.stopsBefore, trap.passing))
+    put((trap.haltsNode, trap.state))
     switch trap.selection {
     case .matching(let site):
       put(SelectionKind.matching)
@@ -15,20 +17,26 @@ extension IPCMessage {
     case .random(let lottery):
       put(SelectionKind.random)
       put(lottery)
-    case .sites: put(SelectionKind.sites)
+    case .sites(let request):
+      put(SelectionKind.sites)
+      put(request)
     }
   }
 
   mutating func takeTrap() -> CallTrap {
     let (owner, node, period, stopsBefore, passing) = take(
       (CallTrap.Owner, Int, Range<Instant>, Bool, Int).self)
+    let crash: (Bool, Int?) = take()
     let selection: CallTrap.Selection =
       switch take(SelectionKind.self) {
       case .matching: .matching(takeSite())
       case .random: .random(take())
-      case .sites: .sites
+      case .sites: .sites(take())
       }
-    return CallTrap(owner, node: node, period: period, selection, stopsBefore: stopsBefore, passing: passing)
+    var trap = CallTrap(
+      owner, node: node, period: period, selection, stopsBefore: stopsBefore, passing: passing)
+    (trap.haltsNode, trap.state) = crash
+    return trap
   }
 
   init(_ call: TrappedCall) {
@@ -38,6 +46,22 @@ extension IPCMessage {
     put(site: call.site)
     put(list: call.recent) { $0.put(call: $1) }
     put(list: [call.next].compactMap(\.self)) { $0.put(call: $1) }
+    put(list: call.steps) { message, step in
+      message.put(bytes: Array(step.call.utf8))
+      message.put(step.lastChange)
+    }
+    put(list: [call.crashPoint].compactMap(\.self)) { message, point in
+      message.put((point.isEntering, point.stateCount, point.output, point.hasUsedDisk))
+      message.put(list: point.states) { $0.put($1) }
+    }
+  }
+
+  private mutating func takeCrashPoint() -> CrashPoint {
+    var point = CrashPoint(isEntering: false)
+    (point.isEntering, point.stateCount, point.output, point.hasUsedDisk) = take(
+      (Bool, Int, BlobID, Bool).self)
+    point.states = takeList { $0.take(SavedState.self) }
+    return point
   }
 
   mutating func takeTrappedCall() -> TrappedCall {
@@ -46,6 +70,8 @@ extension IPCMessage {
     (call.disk, call.isByTest) = (disk, isByTest)
     call.recent = takeList { $0.takeCall() }
     call.next = takeList { $0.takeCall() }.first
+    call.steps = takeList { LastCalls.Step(call: $0.takeText(), lastChange: $0.take()) }
+    call.crashPoint = takeList { $0.takeCrashPoint() }.first
     return call
   }
 

@@ -138,6 +138,7 @@ extension IPCMessage {
         message.put(change.range, change.bytes)
         message.put(change.isTorn)
         message.put(change.leavesZeros)
+        message.put(change.number)
       }
       put(omitted)
     case .crash: preconditionFailure("only the run knows that a fault has started")
@@ -158,12 +159,13 @@ extension IPCMessage {
   private mutating func takeLostChange() -> LostChange {
     let (kind, cause, start, time) = take((LostChange.Kind, LostChange.Cause, Instant, Instant).self)
     let (file, former) = (takeText(), takeText())
-    return LostChange(
+    var change = LostChange(
       kind, cause, start: start, time: time, file: file, formerName: former.isEmpty ? nil : former,
       range: take(),
       bytes: takeBytes(), isTorn: take(), leavesZeros: take())
+    change.number = take()
+    return change
   }
-
 }
 
 // MARK: - Exits of programs

@@ -55,6 +55,10 @@ struct NodeSetup {
   var dataDirectory: String?
   /// Whether faults and delays may start at system calls, which include log lines.
   var trapsCalls = false
+  /// The file that holds saved crash states.
+  var blobs: BlobFile?
+  /// Whether the test is that of `eddy crash`.
+  var crashesCommand: Bool = false
   var breakpoint: Breakpoint?
   var takesStacks: Bool = false
   var stdout = StandardOutput.messages

@@ -1,4 +1,5 @@
 import EddyCheckers
+import EddyRun
 import EddySweeps
 
 /// Prints a line for each seed of a sweep that fails, and each distinct failure when it first occurs.
@@ -9,9 +10,20 @@ final class FindingPrinter {
   /// The seeds of which all evidence was shown.
   private var shownSeeds: Set<UInt64> = []
 
-  init(_ observer: any TestObserver) { self.observer = observer }
+  private let sites: SiteWalk?
+  /// What the lines of crash states have said.
+  private var outcomesOfStates: Set<Set<FailureSignature>> = []
+
+  init(_ observer: any TestObserver, sites: SiteWalk?) { (self.observer, self.sites) = (observer, sites) }
 
   func show(_ finding: SweepFinding) {
+    if sites?.isState(finding.seed) == true {
+      // Hundreds of states may show one bug.
+      let failures: [FailureSignature] = (finding.signatures ?? []) + (finding.knownSignatures ?? [])
+      let outcome: [FailureSignature] =
+        failures.map(\.finding) + [FailureSignature(name: finding.kind.rawValue)]
+      guard outcomesOfStates.insert(Set(outcome)).inserted else { return }
+    }
     observer.report(finding.line)
     for evidence in finding.evidence {
       let new: [FailureSignature] = evidence.signatures.map(\.finding).filter { shown[$0] == nil }

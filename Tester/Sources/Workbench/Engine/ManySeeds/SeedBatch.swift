@@ -12,6 +12,8 @@ struct SeedBatch {
   let test: PreparedTest
   /// The seeds whose plans its seeds may take; see ``SweepGuide``.
   var plans: [UInt64] = []
+  /// The failures that the sweep has already found.
+  var failures: Set<FailureSignature> = []
   /// Stores the runs that the sweep will show; nil if the sweep replays them.
   var keep: ((SimulationOutcome, RunVerdict) -> KeptRun?)?
 
@@ -24,7 +26,7 @@ struct SeedBatch {
     -> TestVerdict
   {
     session.runner.becomeJob(on: batch.processor)
-    var own = SeedBatch(test: session.test, plans: batch.plans)
+    var own = SeedBatch(test: session.test, plans: batch.plans, failures: batch.failures)
     // Reruns, and flags that print more of the run, need a replay.
     if !session.test.source.searchesForCauses, !session.request.showsMoreOfRun {
       own.keep = { session.keep($0, $1, after: batch.keptRuns, isOnly: isOnly) }
@@ -66,11 +68,12 @@ struct SeedBatch {
 
   private func runSeeds(_ seeds: ClosedRange<UInt64>) throws -> TestVerdict {
     var verdict = TestVerdict.valid
+    var check = StateCheck(test: test, confirmed: failures)
     for seed in seeds {
       test.runner.trapGuard.seed = seed
       do {
         let plan: SimulationPlan = try test.plan(of: seed, among: plans)
-        if try report(on: test.run(plan, reportingProgress(of: seed))) { verdict = .invalid }
+        if try report(on: check.run(plan, reportingProgress(of: seed))) { verdict = .invalid }
         if verdict == .valid || !endsAtFailure {
           let (suspects, others) = try test.source.seeds(following: plan, reportingProgress(of: seed))
           if !suspects.isEmpty { Job.send(.next(suspects, areUrgent: true)) }

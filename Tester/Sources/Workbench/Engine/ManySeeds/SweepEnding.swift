@@ -87,7 +87,6 @@ final class SweepEnding {
     conclusion.table.warnings += warnings.map(\.line)
     conclusion.hasFixedFlags = request.hasFixedFlags
     conclusion.faultNames = session.test.source.faultNames
-    conclusion.sites = session.planner.sites?.trials ?? []
     if request.project.suiteFaults.isEmpty || request.sweep.seeds != nil {
       conclusion.omissions = session.test.source.omissions { whole.contains($0) || sweep.seeds.contains($0) }
     }

@@ -2,6 +2,7 @@ import EddyCheckers
 import EddyHistory
 import EddyRun
 import EddyRunner
+import EddyServices
 import EddySimulatedRuns
 
 /// The one command that repeats a run. The console, the pages and all files show it.
@@ -32,7 +33,12 @@ package struct ReplayCommandLine {
     let selection: [String] = name.map { ["--suite-fault", $0] } ?? ["--seed", "\(seed)"]
     let setup: [String] = outcome.isSetupIgnored ? ["--awaits-setup", "false"] : []
     let whole: [String] = ["simulate"] + outcome.plan.neededArguments
-    if isOwnPlan, let challenge = request.challenge {
+    if let crash = request.project.crash, let command = request.project.run {
+      let options: [PlanOption] = [.diskFaults, .fault, .keepWrites, .withoutFaults, .faults]
+      words =
+        ["crash", command] + crash.words + request.programs.words
+        + options.flatMap { option in option.text(outcome.plan).map { ["--\(option.name)", $0] } ?? [] }
+    } else if isOwnPlan, let challenge = request.challenge {
       words = challenge.adding(flags: ["--seeds", "\(seed)..\(seed)"])
     } else if isOwnPlan, request.arguments.first == "simulate" {
       let added: [String] = setup + (ownSelection ?? selection)

@@ -17,8 +17,7 @@ extension SimulationSession {
     for trial in sites.trials {
       let plan: SimulationPlan = try planner.plan(seed: trial.seed)
       let seed: String = "\(trial.seed) ".padded(to: 6)
-      let note: String = trial.fault == "tear" ? " (with torn writes)" : ""
-      observer.report("\(seed)\(PlanOption.fault.text(plan) ?? "")\(note)")
+      observer.report("\(seed)\(PlanOption.fault.text(plan) ?? "")")
     }
     return TestResult(.valid)
   }

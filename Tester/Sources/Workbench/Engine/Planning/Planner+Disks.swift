@@ -106,7 +106,7 @@ extension Planner {
         """
       )
     }
-    if plan.lacksPowerLoss {
+    if plan.lacksPowerLoss, request.project.crash == nil || request.has(.fault) {
       throw OptionError(
         """
         --disk-faults strict controls which data a power loss destroys, but this run has no power loss. Add \

@@ -22,6 +22,9 @@ extension Planner {
     case .selfDrivenProgram: return "Testing \(programs) with --check \(plan.options.check.name ?? "none")."
     case .compose(let project, _):
       let composition = project.test.composition
+      if request.project.crash != nil {
+        return "Crashing \((request.project.run ?? "").shellQuoted) on private copies of your files."
+      }
       if hasNoServices {
         return
           "Testing \((request.project.suite ?? request.project.run ?? "").shellQuoted) on the host, without services."

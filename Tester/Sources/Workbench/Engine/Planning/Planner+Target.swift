@@ -20,8 +20,10 @@ extension Planner {
     let isUnspecified =
       request.programs.bins.isEmpty && request.workload == nil && ThisProgram.workloads.isEmpty
     let firstFile = request.project.files.files.first
+    let isCrashTest: Bool = request.project.crash != nil
     let found =
-      isUnspecified && firstFile == nil ? ComposeFile.inWorkingDirectory(variables: System.environment) : nil
+      isUnspecified && firstFile == nil && !isCrashTest
+      ? ComposeFile.inWorkingDirectory(variables: System.environment) : nil
     let lacksFile: Bool = isUnspecified && firstFile == nil && found == nil
     let isAlone: Bool =
       lacksFile && request.project.needsNoService && [[], ["."]].contains(request.nodeArguments)
@@ -39,7 +41,7 @@ extension Planner {
           .composeFileNotTested, "\(found) is not tested, because the flags after -- are for built-in nodes.")
       )
     }
-    if isAlone, let file = ComposeFile.nearWorkingDirectory() {
+    if isAlone, !isCrashTest, let file = ComposeFile.nearWorkingDirectory() {
       let text: String =
         "the services of \(file.path) do not run. To start them, use: eddy simulate \(file.argument.shellQuoted) [FLAGS]"
       warnings.append(.warning(.composeFileNotTested, text))
@@ -148,6 +150,7 @@ extension Planner {
     file.exists = hasFile
     file.run = request.project.run
     file.suite = request.project.suite
+    file.crash = request.project.crash
     file.until = request.project.until
     file.tests = request.project.tests
     file.knownFailures = request.knownFailures

@@ -7,7 +7,7 @@ import EddySimulatedRuns
 
 /// Makes the plan of each seed from a request and the target that it selects.
 struct Planner {
-  let request: TestRequest
+  var request: TestRequest
   let target: Target
   /// What the built-in nodes guarantee.
   let promise: NodePromise
@@ -32,6 +32,14 @@ struct Planner {
   var fitsFaultsToSuite: Bool {
     request.isDrawn && request.project.run != nil && !runsCommandAlone
       && Swarm.placingOptions.allSatisfy { texts[$0.name] == nil }
+  }
+
+  /// Whether `--swarm` has no seeds, and may therefore check all crash states of a single store.
+  var checksAllStates: Bool {
+    guard !request.isSweep, !request.has(.seed), !request.listsFaults, request.testCount == 1 else {
+      return false
+    }
+    return (try? siteRules())?.isOfSingleStore == true
   }
 
   /// The lines beside the verdict of a command that may not test what its user expects.

@@ -7,7 +7,9 @@ import EddyRunner
 import EddyServices
 import EddySimulatedRuns
 import EddyStore
+import EddySweeps
 import EddyTiming
+import EddyVirtualProcesses
 
 /// The steps from a request to a ``PreparedTest``. Some of them run the programs, to learn what no file says.
 package struct Preparation {
@@ -55,13 +57,17 @@ package struct Preparation {
       planner.writesData = writes ?? !request.isDrawn
       if writes == false, !request.has(.nemesis), !request.has(.fault) { notes = [Planner.noteOnNoCrashes] }
     }
+    if planner.checksAllStates { planner.request.sweep.checksAllStates = true }
+    if !planner.request.isSweep, let flag = request.sweep.firstFlag {
+      throw UsageError("\(flag) requires --seeds")
+    }
     let plan: SimulationPlan = try planner.plan()
     if replay == nil { try planner.rejectIdleFlags(of: plan) }
     try request.reports.prepare(
       for: request.arguments, sparing: [request.sweep.findings].compactMap(\.self), observer)
     guard !request.isJob else { return planner }
     if replay == nil, !request.isRaftStep { observer.print(planner.heading(plan)) }
-    for note in request.warningsOnFlags(planner.target) + notes { observer.print(note) }
+    for note in planner.request.warningsOnFlags(planner.target) + notes { observer.print(note) }
     return planner
   }
 
@@ -75,13 +81,16 @@ package struct Preparation {
     if planner.fitsFaultsToSuite {
       test.planner.suiteTiming = try test.runner.measureSuite(of: plan, settings(of: "timing the suite"))
     }
-    // The first seed is random whatever the sites are.
-    if request.isSweep || request.listsFaults || plan.seed > 1 || request.testCount > 1 {
-      test.planner.sites = try findSites(test)
-      if request.isSweep, !request.isJob, test.planner.sites?.trials.isEmpty == true {
+    if let options = request.project.crash {
+      try CrashPreparation(options: options, observer: observer).run(&test)
+    } else if test.request.isSweep || request.listsFaults || plan.seed > 1 || request.testCount > 1 {
+      // The first seed is random whatever the sites are.
+      try findSites(for: &test)
+      if test.request.isSweep, !request.isJob, test.planner.sites?.trials.isEmpty == true {
         observer.print(SiteWalk.failureNote)
       }
     }
+    if test.request.sweep.checksAllStates { test.planner.request.sweep.seeds = try seedsOfStates(in: test) }
     // The baseline is seed 0.
     guard let suite = test.source as? SuiteRunner, request.isSweep || plan.options.seed > 0 else {
       return test
@@ -91,6 +100,17 @@ package struct Preparation {
     let outcome: SimulationOutcome = try test.run(planner.plan(seed: 0), settings)
     if suite.baseline == nil { test.ending = outcome }
     return test
+  }
+
+  /// The seeds of all sites, as far as `--seeds` includes them. Seed 1 of a swarm is random, and runs too.
+  private func seedsOfStates(in test: PreparedTest) throws -> SeedList {
+    let trials: [UInt64]? = test.planner.sites?.trials.map(\.seed)
+    let all: [UInt64] = ([1] + (trials?.isEmpty == true ? [2] : trials ?? [])).uniqued()
+    let seeds: [UInt64] = all.filter { request.sweep.seeds?.seeds.contains($0) ?? true }
+    guard !seeds.isEmpty else {
+      throw UsageError("--seeds: there are only \(all.count.counted("crash state"))")
+    }
+    return SeedList(SeedRanges(seeds.map { $0...$0 }))
   }
 
   /// Finds out whether a service reports the end of its setup. Returns the trial run, if a signal has interrupted it.
@@ -124,16 +144,17 @@ package struct Preparation {
     }
   }
 
-  private func findSites(_ test: PreparedTest) throws -> SiteWalk? {
-    guard let rules = try test.planner.siteRules() else { return nil }
-    return try SiteWalk(rules, hasFirstStart: request.skippedSites == nil) { (plan: SimulationPlan) in
-      var listing: SimulationPlan = plan
-      listing.options.listsCalls = true
+  private func findSites(for test: inout PreparedTest) throws {
+    guard let rules = try test.planner.siteRules() else { return }
+    let recording: NodeRecording? = rules.isOfSingleStore ? try Runner.makeRecording() : nil
+    let sites = try SiteWalk(rules, hasFirstStart: request.skippedSites == nil) { (plan: SimulationPlan) in
       var settings: RunSettings = test.settings(showing: "looking for the sites of the programs", observer)
       (settings.keptData, settings.willStartAgain) = (nil, nil)
-      let outcome: SimulationOutcome = try test.runner.run(listing, settings)
+      settings.recording = plan.options.census?.states == .all ? recording : nil
+      let outcome: SimulationOutcome = try test.runner.run(plan, settings)
       return outcome.verdict(known: test.knownFailures).validity == .invalid ? nil : outcome.run.census
     }
+    (test.planner.sites, test.recording) = (sites, recording)
   }
 
   /// The settings of a run that only prepares others.

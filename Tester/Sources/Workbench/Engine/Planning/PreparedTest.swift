@@ -8,6 +8,7 @@ import EddyServices
 import EddySimulatedRuns
 import EddySweeps
 import EddyTiming
+import EddyVirtualProcesses
 
 /// All that a simulation finds out before its first seed: the target, the result of the trial run, and a suite's timing or
 /// baseline, and a swarm's sites. Batches and reruns are forks that inherit it, so every seed tests the same project.
@@ -18,6 +19,8 @@ package struct PreparedTest {
   let keptData: KeptData = KeptData()
   /// The run after which no seed can run: one that was interrupted, or a baseline that leaves no fault to try.
   var ending: SimulationOutcome?
+  /// The run without faults of a single store or command, with its crash states.
+  var recording: NodeRecording?
   /// The seeds that now have the fault of a replayed run of a suite. They run in place of that of the request.
   var selectedSeeds: [UInt64]? {
     didSet { assert(selectedSeeds?.isEmpty != true, "a fault that is gone ends the preparation") }

@@ -67,7 +67,7 @@ extension SuiteRunner: SeedSource {
     return (try suspects(after: plan, settings).map { UInt64($0) }, others.map { UInt64($0) })
   }
 
-  /// The seeds that now have the fault of a stored run. Throws ``MissingFault`` if its call is gone.
+  /// The seeds that now have the fault of a stored run. Throws ``NothingToTest`` if its call is gone.
   func seeds(of stored: StoredRun, plan: SimulationPlan, _ observer: any TestObserver) throws -> [UInt64] {
     let seed: UInt64 = plan.options.seed
     guard let baseline else { return [seed] }
@@ -95,7 +95,7 @@ extension SuiteRunner: SeedSource {
   /// The field of `options.json` with the name of a run's fault.
   static let faultOption: String = "suite-fault"
 
-  private func missing(_ name: SuiteFaultName?, from plan: SimulationPlan) -> MissingFault {
+  private func missing(_ name: SuiteFaultName?, from plan: SimulationPlan) -> NothingToTest {
     let fault: String = name.map { "the fault \($0.text.shellQuoted)" } ?? "the stored fault"
     var reason: String = "the suite causes no such call, or its service is spared."
     let names: [String] = baseline?.faults.map(\.name.withoutPosition.text) ?? []
@@ -103,7 +103,7 @@ extension SuiteRunner: SeedSource {
       reason = "no fault has exactly that name. A similar one is \(whole.shellQuoted)."
     }
     let advice: String = "To see the current faults, run: \(plan.suiteCommand(with: ["--list-faults"]))"
-    return MissingFault(reason: "\(fault) cannot be injected: \(reason) \(advice)")
+    return NothingToTest(reason: "\(fault) cannot be injected: \(reason) \(advice)")
   }
 
   func beginSweep(of count: Int, _ observer: any TestObserver) {

@@ -68,11 +68,11 @@ package final class Replay {
   private static func unexpectedWord(in words: [String]) -> String? {
     let options = [
       "--bin", "--env", "--exec", "--date", "-f", "--env-file", "--run", "--suite", "--test", "--template",
-      "--until", "--profile", "--known-failure", "--without-service",
+      "--until", "--profile", "--known-failure", "--without-service", "--setup", "--after", "--ignore",
     ]
     var rest = words.first?.hasPrefix("-") == false ? words.dropFirst() : words[...]
     while let word = rest.popFirst() {
-      if word == "--no-disk" || word == "--as-given" { continue }
+      if ["--no-disk", "--as-given", "--crash"].contains(word) { continue }
       guard options.contains(word), rest.popFirst()?.hasPrefix("-") == false else { return word }
     }
     return nil

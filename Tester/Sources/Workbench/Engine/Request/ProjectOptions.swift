@@ -1,6 +1,7 @@
 package import EddyCheckers
 import EddyComposeFiles
 import EddyRun
+package import EddyServices
 
 /// A test whose services a Compose file describes. Each field has the name and the meaning of its flag.
 package struct ProjectOptions {
@@ -12,16 +13,20 @@ package struct ProjectOptions {
   package var template: String?
   package var until: String?
   package var asGiven: Bool = false
+  /// Nil unless ``run`` is the command of `eddy crash`.
+  package var crash: CrashOptions?
 
   package init() {}
 
-  var runsOnHost: Bool { run.map { !ComposeFile.namesService($0) } ?? false }
+  var runsOnHost: Bool { run.map { crash != nil || !ComposeFile.namesService($0) } ?? false }
 
   /// Whether the command of `--run` or `--suite` can do without a Compose file.
-  var needsNoService: Bool { (suite ?? run).map { !ComposeFile.namesService($0) } ?? false }
+  var needsNoService: Bool { (suite ?? run).map { crash != nil || !ComposeFile.namesService($0) } ?? false }
 
   /// The words of the command line that repeat these flags, except for those that select files.
-  var words: [String] { suite.map { ["--suite", $0] } ?? testWords }
+  var words: [String] {
+    suite.map { ["--suite", $0] } ?? testWords + (crash.map { ["--crash"] + $0.words } ?? [])
+  }
 
   package var testWords: [String] {
     (run.map { ["--run", $0] } ?? []) + tests.flatMap { ["--test", $0] }

@@ -12,6 +12,17 @@ package struct SweepOptions {
   package var findings: String?
   /// Whether an assertion or a test command that passes in no seed is a failure.
   package var requiresSeen: Bool = false
+  /// Whether the seeds are those of all crash states, which the preparation finds.
+  package var checksAllStates: Bool = false
+
+  /// The first given flag that only a sweep can follow.
+  package var firstFlag: String? {
+    let flags: [(name: String, isGiven: Bool)] = [
+      ("--part", part != nil), ("--findings", findings != nil), ("--budget", budget != nil),
+      ("--require-seen", requiresSeen),
+    ]
+    return flags.first(where: \.isGiven)?.name
+  }
 }
 
 /// The value of `--seeds`.

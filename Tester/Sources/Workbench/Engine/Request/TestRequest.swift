@@ -87,7 +87,9 @@ extension TestRequest {
   /// Whether the seed determines what the options do not, as with `--swarm` and `--search`.
   var isDrawn: Bool { swarmMode == .swarm || swarmMode == .search }
   /// `--suite` is a sweep unless `--seed` selects one run.
-  package var isSweep: Bool { sweep.seeds != nil || (project.suite != nil && !has(.seed)) }
+  package var isSweep: Bool {
+    sweep.seeds != nil || sweep.checksAllStates || (project.suite != nil && !has(.seed))
+  }
   var jobCount: Int { jobs ?? System.processorCount }
 
   var isJob: Bool { if case .job = origin { true } else { false } }

@@ -40,6 +40,8 @@ struct FaultTrigger: Hashable, Sendable {
   var ordinals: ClosedRange<Int>?
   /// Whether the calls of the setup count, instead of those of the test.
   var isInSetup: Bool = false
+  /// Whether the fault starts before the call. A call of `exit` never returns.
+  var isEntering: Bool = false
   var delay = Duration.zero ... .zero
   var percent = 100
   /// Nil if the fault lasts until all faults end.
@@ -50,14 +52,19 @@ struct FaultTrigger: Hashable, Sendable {
   init(afterFirstRestart delay: Duration) { (event, ordinals, self.delay) = (.restart, 1...1, delay...delay) }
 
   /// Counts the calls of one node at a site.
-  init(_ site: CallSite, number: Int, in node: String) {
+  init(_ site: CallSite, number: Int, in node: String?) {
     (event, self.node, ordinals) = (.systemCall(site), node, number...number)
   }
 
   /// - Parameter words: The words between `on` and the colon.
-  init(parsing words: [String]) throws(ScriptedFault.Refusal) {
+  init(parsing all: [String]) throws(ScriptedFault.Refusal) {
+    let words: ArraySlice<String> = all.dropFirst(all.first == "entering" ? 1 : 0)
     let name = (words.first ?? "").split(separator: "#", maxSplits: 1, omittingEmptySubsequences: false)
     event = try Event(parsing: String(name[0]))
+    isEntering = words.count < all.count || event.call == .exit
+    if isEntering, event.call == nil {
+      throw .init("\"entering\" requires a system call, as in \"on entering fsync#2\"")
+    }
     if name.count > 1 { ordinals = try Self.ordinals(name[1]) }
     var rest = words.dropFirst()
     if let kind = event.call { event = .systemCall(try CallSite(kind, parsing: &rest)) }
@@ -99,7 +106,7 @@ struct FaultTrigger: Hashable, Sendable {
     }
     let place: String =
       (site?.qualifiers ?? "") + (node.map { " in \($0)" } ?? "") + (isInSetup ? " during setup" : "")
-    return "on \(event.name)\(numbers ?? "")\(place)"
+    return "on \(isEntering && event.call != .exit ? "entering " : "")\(event.name)\(numbers ?? "")\(place)"
       + (delay.upperBound > .zero ? " after \(delay.secondsText)" : "")
       + (percent < 100 ? " \(percent)%" : "") + ": \(fault)"
       + (duration.map { " for \($0.secondsText)" } ?? "")

@@ -14,6 +14,7 @@ import EddyWire
 //     reset app>cache 100% 1..3       any fault of messages takes the links of a partition
 //     hold n1 until leader 2..5       messages to n1 wait until n1 next becomes the leader
 //     on vote 70%: kill it for 0.5    see ``FaultTrigger``
+//     on write#3: power-loss it, state 4
 //
 // Times count from the beginning of operations, in seconds unless they have a unit.
 
@@ -32,7 +33,8 @@ extension ScriptedFault {
 
   /// - Parameter hasTimes: False for a fault that the test starts and ends.
   init(parsing text: String, hasTimes: Bool) throws(Refusal) {
-    var (trigger, words) = try Self.splitTrigger(from: text)
+    let (rest, state): (String, Int?) = try Self.splitState(from: text)
+    var (trigger, words) = try Self.splitTrigger(from: rest)
     guard let kind = words.first else {
       throw Refusal(
         "must specify a fault, such as \(trigger == nil ? Self.example : "on leader: kill it for 1..2")")
@@ -44,7 +46,7 @@ extension ScriptedFault {
     }
     words.removeFirst()
     self.init(kind: fault, from: .zero, to: nil)
-    self.trigger = trigger
+    (self.trigger, self.state) = (trigger, state)
     try takeParameters(from: &words, in: text)
     if let first = Self.firstWordOfTimes(words) {
       guard hasTimes else {
@@ -85,6 +87,18 @@ extension ScriptedFault {
     } else if fault != .dns || !subject.isEmpty {
       groups = [try Self.names(subject, in: text)]
     }
+  }
+
+  /// Reads and removes `, state N`. A node may have the name `state`, but times and `for` are no numbers.
+  private static func splitState(from text: String) throws(Refusal) -> (String, Int?) {
+    for mark in text.ranges(of: ", state ") + text.ranges(of: ",state ") {
+      let rest: Substring = text[mark.upperBound...].drop { $0 == " " }
+      let word: Substring = rest.prefix { $0 != " " }
+      guard let number = Int(word) else { continue }
+      guard number > 0 else { throw Refusal("the state in \"\(text)\" must be at least 1") }
+      return (String(text[..<mark.lowerBound] + rest.dropFirst(word.count)), number)
+    }
+    return (text, nil)
   }
 
   /// Reads `on EVENT …:` and `for A..B`, and returns the words between them.
@@ -248,7 +262,7 @@ extension ScriptedFault: CustomStringConvertible {
       release.map { "until \($0.rawValue)" },
     ]
     let text = words.compactMap(\.self).filter { !$0.isEmpty }.joined(separator: " ")
-    if let trigger { return trigger.text(around: text) }
+    if let trigger { return trigger.text(around: text + (state.map { ", state \($0)" } ?? "")) }
     return fault == .late && start == .zero && end == nil ? text : "\(text) \(times)"
   }
 }

@@ -40,6 +40,8 @@ public struct ScriptedFault: Sendable, Hashable {
   var release: RaftTrigger?
   /// The event that starts the fault, instead of ``start`` and ``end``.
   var trigger: FaultTrigger?
+  /// The number of the crash state that a power loss leaves.
+  var state: Int?
   /// When it begins, in time since the beginning of operations.
   public var start: Duration
   /// When it ends; nil if it lasts until all faults end.
@@ -194,6 +196,10 @@ extension TestOptions {
         let example: String = fault.fault == .fail ? "fsync#2: fail it" : "write#2: full it for 1"
         return "\"\(fault)\": a disk error hits the node that makes a call on a file, as in \"on \(example)\""
       }
+      if fault.state != nil, fault.fault != .powerLoss || !fault.hitsCallingThread {
+        return
+          "\"\(fault)\": only a power loss at a node's own call has a state, as in \"on write#3: power-loss it, state 4\""
+      }
       if fault.trigger?.isInSetup == true, let problem = fault.problemInSetup {
         return "\"\(fault)\": \(problem)"
       }
@@ -218,7 +224,7 @@ extension TestOptions {
 }
 
 extension ScriptedFault {
-  fileprivate var hitsCallingThread: Bool {
+  var hitsCallingThread: Bool {
     guard let trigger, trigger.event.call != nil, trigger.delay.upperBound == .zero else { return false }
     return nodes == [Self.subject] || (nodes.count == 1 && nodes.first == trigger.node)
   }

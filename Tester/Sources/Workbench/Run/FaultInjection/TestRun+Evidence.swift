@@ -276,6 +276,13 @@ extension TestRun {
         + "files. Use file names in UTF-8, and keep enough space free on the host."
       addGap(.fault, "disk of \(options.nodes[node])", need: .everyRun, gap)
     }
+    for node in options.nodes.indices {
+      guard let count = diskProbe?.activity(node).countOfTooFewStates else { continue }
+      let gap: String =
+        "the power loss of \(options.nodes[node]) names a state that does not exist: its call has only \(count) states. "
+        + "If the program has changed, check all its states again."
+      addGap(.fault, "state of \(options.nodes[node])", need: .everyRun, gap)
+    }
     let causes: [String: String] = [
       "full": "no write needed more space while the disk was full"
         + options.advice(onFlags: ". Raise --time-limit"),

@@ -2,7 +2,8 @@ package import EddyHistory
 
 /// An entry of `--exclude-faults`: a kind of random fault that never hits a service, or any node.
 package struct FaultExclusion: Sendable, Equatable {
-  package let fault: Fault
+  /// Nil for `tear`.
+  package let fault: Fault?
   /// Nil for all nodes.
   package let service: String?
 
@@ -13,24 +14,31 @@ package struct FaultExclusion: Sendable, Equatable {
   }
 }
 
+extension TestOptions {
+  var excludesTornWrites: Bool { excludedFaults.contains { $0.fault == nil } }
+}
+
 extension PlanOption {
   private static var exclusion: OptionFormat<FaultExclusion> {
-    let kinds: OptionFormat<Fault> = .choice(of: Fault.random) { $0.rawValue }
+    let kinds: OptionFormat<Fault?> = .choice(of: Fault.random + [nil]) {
+      $0?.rawValue ?? DiskFault.tear.rawValue
+    }
     return OptionFormat(
       valueName: "fault",
       parse: { (text) throws(OptionError) in
         let parts: [String] = text.split(separator: ":", maxSplits: 1, omittingEmptySubsequences: false).map(
           \.trimmingSpaces)
-        return FaultExclusion(
-          fault: try kinds.parse(parts[parts.count - 1]), service: parts.count > 1 ? parts[0] : nil)
+        let fault: Fault? = try kinds.parse(parts[parts.count - 1])
+        if fault == nil, parts.count > 1 { throw OptionError("can take tear only out of all services") }
+        return FaultExclusion(fault: fault, service: parts.count > 1 ? parts[0] : nil)
       },
-      print: { ($0.service.map { "\($0):" } ?? "") + $0.fault.rawValue })
+      print: { ($0.service.map { "\($0):" } ?? "") + (kinds.print($0.fault) ?? "") })
   }
 
   package static let excludeFaults = PlanOption(
     "exclude-faults", \.options.excludedFaults, .list(of: exclusion), onlySimulated: true,
     help: """
       Take kinds of fault out of --swarm, separated by commas. SERVICE:FAULT spares only that service, as in \
-      broker:power-loss.
+      broker:power-loss. tear stands for power losses that keep some unsynced writes.
       """)
 }

@@ -8,7 +8,7 @@ extension PlanOption {
     "keep-writes", keptWrites, standard: nil, isAlwaysWritten: false,
     help: """
       Let unsynced writes survive power losses. Takes all, a node, or a file as in db:/data/log. db@2 starts at \
-      the second power loss of db. Can be repeated.
+      the second power loss of db, and db#57 keeps the first 57 changes of its disk. Can be repeated.
       """,
     reader: { (text, plan) throws(OptionError) in
       plan.giveDisks()
@@ -27,7 +27,7 @@ extension PlanOption {
       let parts: [Substring] = text.split(separator: ";", omittingEmptySubsequences: false)
       let entries: [KeptWrites] = parts.compactMap { KeptWrites($0.trimmingSpaces) }
       guard entries.count == parts.count else {
-        throw OptionError("must be all, or have a form such as db, db:/data/log or db@2:/data/log")
+        throw OptionError("must be all, or have a form such as db, db:/data/log, db@2:/data/log or db#57")
       }
       return entries
     },

@@ -21,7 +21,7 @@ struct RerunBudget {
   /// Without reruns under other timings, a cause is only a guess.
   private static let timingRuns: Int = 12
   /// Often only a rerun that keeps writes can identify a file.
-  private static let keepingRuns: Int = 10
+  private static let keepingRuns: Int = 14
   /// Enough to find four sites among a few hundred, to describe them, and to find the shortest delay.
   private static let delayRuns: Int = 100
 

@@ -3,7 +3,7 @@ package import EddyHistory
 import EddyNetwork
 package import EddyRun
 package import EddyServices
-import EddyTiming
+package import EddyTiming
 import EddyWire
 
 /// The services and test commands of a self-driven test: a Compose project, or one program on each node.
@@ -25,6 +25,8 @@ package struct ServiceTest {
   package var declarations: [Observation] = []
   /// What is known before any run, such as a list of assertions that could not be made.
   package var evidence = Evidence()
+  /// Adds the result of the check of `eddy crash` to the record of a run that has ended.
+  package var concludeCrash: ((inout TestRecord, Instant) -> Void)?
   /// The folder from which the reader names files.
   package var workingDirectory = "."
 
@@ -161,17 +163,25 @@ extension SimulationPlan {
     let run = TestRun(options, driver: driver)
     let cluster = SimulatedRun(run, conditions: conditions, nodes: hosts)
     cluster.runToEnd()
+    if case let end = run.now, run.failure == nil { test.concludeCrash?(&run.testRecord, end) }
     project.addEvidence()
     // A test may let a child crash on purpose, and then says itself whether that is a failure.
     let tests: [Int] = test.possibleTests.filter { $0 == test.until || project.states[$0].hasExited }
     if !test.isOnlySetup { run.record(hosts.workerCrashes.filter { !tests.contains($0.node) }) }
-    if let disks { project.addEvidenceOfMounts(under: disks) }
+    // `eddy crash` has checked beforehand that its disk has the files of its command.
+    if let disks, test.composition.hostCommand?.crash == nil { project.addEvidenceOfMounts(under: disks) }
     run.doubtFailures(after: hosts.refusedCalls + project.crossings)
     test.locateAssertions(in: &run.testRecord)
     var outcome = SimulationOutcome(plan: self, cluster, checker: CheckerRegistry.checker(options))
     // A service that the test never started has passed nothing.
     for node in test.composition.onDemand where project.states[node].startCount == 0 {
       let key = CheckTally(.service, id: options.nodes[node]).key
+      outcome.results.checks.removeAll { $0.key == key }
+    }
+    // Nor has a command that is meant to crash.
+    for driver in run.testRecord.commands
+    where driver.isDriver && driver.ending == .killed && test.concludeCrash != nil {
+      let key = CheckTally(.command, id: driver.title(among: options.nodes)).key
       outcome.results.checks.removeAll { $0.key == key }
     }
     test.locate(&outcome.results.checks)

@@ -13,11 +13,31 @@ package struct CallCensus: Sendable {
     let isOpen: Bool
     /// Whether the node has restarted.
     let isAfterCrash: Bool
+    /// The number of calls since the last message that any node has sent.
+    let placeInRequest: Int
+    /// The number of states that a power loss after the call can leave, if the census counts them.
+    var stateCount: Int = 0
+  }
+
+  package struct Point: Sendable {
+    /// The index in ``CallCensus/visits``.
+    let visit: Int
+    let time: Instant
+    package let crash: CrashPoint
+    package let kind: CallKind
+    /// The number of calls so far whose effects are not on the disk: messages, and changes of other files.
+    let effectCount: Int
   }
 
   /// With the names that the programs have used.
-  private(set) var sites: [CallSite] = []
+  package private(set) var sites: [CallSite] = []
   private(set) var visits: [Visit] = []
+  package private(set) var points: [Point] = []
+  /// The calls of the test that change files which are not on a simulated disk.
+  package private(set) var callsOffDisk: [NamedCall] = []
+  private var effectCount: Int = 0
+  /// By thread.
+  private var lastVisits: [Int32: Int] = [:]
   private var indices: [CallSite: Int] = [:]
 
   mutating func add(
@@ -28,10 +48,28 @@ package struct CallCensus: Sendable {
       sites.append(call.site)
       indices[call.site] = index
     }
+    let kind: CallKind = call.site.call.kind
+    let isOffDisk: Bool =
+      [.open, .write, .truncate, .rename, .link].contains(kind) && !call.disk.contains(.touches)
+    if isOffDisk, !isInSetup, !callsOffDisk.contains(call.site.call) { callsOffDisk.append(call.site.call) }
+    if isOffDisk && !isInSetup || kind == .send { effectCount += 1 }
+    let place: Int = visits.last.map { sites[$0.site].call.kind == .send ? 0 : $0.placeInRequest + 1 } ?? 0
+    lastVisits[call.thread] = visits.count
     visits.append(
       Visit(
         site: index, node: node, time: time, disk: call.disk, isInSetup: isInSetup, isOpen: isOpen,
-        isAfterCrash: isAfterCrash))
+        isAfterCrash: isAfterCrash, placeInRequest: place))
+  }
+
+  /// Adds a crash point at the last call of a thread.
+  mutating func add(_ crash: CrashPoint, at call: TrappedCall, time: Instant) {
+    guard let visit = lastVisits[call.thread] else { preconditionFailure("the census has listed the call") }
+    guard crash.stateCount == 0 else {
+      visits[visit].stateCount = crash.stateCount
+      return
+    }
+    points.append(
+      Point(visit: visit, time: time, crash: crash, kind: call.site.call.kind, effectCount: effectCount))
   }
 
   /// Without the services that the test has added with `eddy-ctl`, which a plan cannot name.

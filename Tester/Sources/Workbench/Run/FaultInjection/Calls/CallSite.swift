@@ -1,8 +1,8 @@
 /// A family of system calls at which a fault can start, as named in `--fault`.
 package enum CallKind: String, CaseIterable, Sendable, BitwiseCopyable {
-  case open, write, truncate, fsync, msync, rename, link, unlink, mkdir, connect, send, log, lock
+  case open, write, truncate, fsync, msync, rename, link, unlink, mkdir, connect, send, log, lock, exit
 
-  package var isOfFile: Bool { ![.connect, .send, .log, .lock].contains(self) }
+  package var isOfFile: Bool { ![.connect, .send, .log, .lock, .exit].contains(self) }
 }
 
 /// A call with the names that it concerns, such as `rename of state.new to state`, or a pattern for such calls.
@@ -27,7 +27,7 @@ package struct NamedCall: Hashable, Sendable, CustomStringConvertible {
   }
 
   /// A pattern matches the last components of a path. A `*` stands for any part of one component.
-  private static func matches(_ pattern: String, path: String) -> Bool {
+  package static func matches(_ pattern: String, path: String) -> Bool {
     guard !pattern.isEmpty else { return true }
     let (wanted, found) = (pattern.utf8.split(separator: 47), path.utf8.split(separator: 47))
     guard pattern.hasPrefix("/") ? wanted.count == found.count : wanted.count <= found.count else {

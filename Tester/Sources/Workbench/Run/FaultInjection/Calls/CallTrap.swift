@@ -1,3 +1,4 @@
+package import EddyHistory
 package import EddyTiming
 import EddyWire
 
@@ -28,6 +29,8 @@ package struct CallTrap: Equatable, Sendable {
     case diskError(DiskUse, round: Int)
     /// The list of a run's sites.
     case census(isOfSetup: Bool)
+    /// The same list. The call has a ``CrashPoint``.
+    case crashPoint
   }
 
   /// Selects the nth visit of a point with `chance / n`, so that rare paths get about as many faults as hot ones.
@@ -45,7 +48,7 @@ package struct CallTrap: Equatable, Sendable {
     case matching(CallSite)
     case random(Lottery)
     /// All calls on files, and all sends.
-    case sites
+    case sites(CensusRequest)
   }
 
   package let owner: Owner
@@ -56,6 +59,10 @@ package struct CallTrap: Equatable, Sendable {
   package let stopsBefore: Bool
   /// The number of selected calls that are only reported. Their threads run on, as they do without the trap.
   package let passing: Int
+  /// Whether the other threads of the node stop too, so that a crash finds the disk as the call has left it.
+  package var haltsNode: Bool = false
+  /// The number of the state that a power loss at the call leaves.
+  package var state: Int?
 
   package init(
     _ owner: Owner, node: Int, period: Range<Instant>, _ selection: Selection, stopsBefore: Bool,
@@ -65,6 +72,15 @@ package struct CallTrap: Equatable, Sendable {
     (self.selection, self.stopsBefore, self.passing) = (selection, stopsBefore, passing)
   }
 
+  /// Whether it may select the exit of a test command, which is no call for other traps and for delays.
+  package var watchesExits: Bool {
+    switch selection {
+    case .matching(let pattern): pattern.call.kind == .exit
+    case .sites(let request): request.isOfCommand
+    case .random: false
+    }
+  }
+
   /// Whether the trap selects a visit of a point, counted from 1. Visits of other points do not change the answer.
   package func selects(_ call: TrappedCall, isRequest: Bool, point: UInt64, visit: Int, at now: Instant)
     -> Bool
@@ -72,10 +88,12 @@ package struct CallTrap: Equatable, Sendable {
     let kind: CallKind = call.site.call.kind
     switch selection {
     case .matching(let pattern): return pattern.matches(call.site)
-    case .sites: return kind.isOfFile || kind == .send
+    case .sites(let request):
+      return kind.isOfFile || kind == .send || kind == .exit && request.isOfCommand
+        || kind == .log && request.hasOutput
     case .random(let lottery):
       // Log lines and locks change nothing that outlasts a crash, or that other nodes see.
-      guard kind != .log, kind != .lock, call.disk.isSuperset(of: lottery.disk) else {
+      guard kind != .log, kind != .lock, kind != .exit, call.disk.isSuperset(of: lottery.disk) else {
         return false
       }
       var random = SeededGenerator(seed: (lottery.seed ^ point) &+ UInt64(visit))
@@ -101,6 +119,8 @@ package struct TrappedCall: Sendable {
   /// If the thread has stopped after the call: the node's last calls, and the thread's next one.
   package var recent: [NamedCall] = []
   package var next: NamedCall?
+  package var steps: [LastCalls.Step] = []
+  package var crashPoint: CrashPoint?
 
   package init(thread: Int32, text: String, site: CallSite) {
     (self.thread, self.text, self.site) = (thread, text, site)

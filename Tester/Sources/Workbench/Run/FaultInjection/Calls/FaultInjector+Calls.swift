@@ -20,12 +20,17 @@ extension FaultInjector {
       }
       let nodes: [Int] = cluster.nodes.indices.filter { rule.trigger.applies(to: cluster.nodes[$0]) }
       // A rule that names a site leaves the run as it is until its call. One that names only a kind has always stopped each.
-      let isExact: Bool = nodes.count == 1 && (isInSetup || !site.qualifiers.isEmpty)
+      let isExact: Bool =
+        nodes.count == 1 && (isInSetup || !site.qualifiers.isEmpty || rule.trigger.isEntering)
       let passing: Int = isExact ? (rule.trigger.ordinals?.lowerBound ?? 1) - 1 : 0
-      traps += nodes.map {
-        CallTrap(
-          .rule(index), node: $0, period: Instant.zero..<end, .matching(site),
-          stopsBefore: rule.fault.fault.has(.precedesCall), passing: passing)
+      for node in nodes {
+        var trap = CallTrap(
+          .rule(index), node: node, period: Instant.zero..<end, .matching(site),
+          stopsBefore: rule.fault.fault.has(.precedesCall) || rule.trigger.isEntering, passing: passing)
+        let isOnlyNode: Bool = isExact && cluster.nodes.count == 1 && rule.fault.hitsCallingThread
+        trap.haltsNode = rule.fault.state != nil || isOnlyNode && rule.fault.fault.endsNodes
+        trap.state = rule.fault.state
+        traps.append(trap)
       }
     }
     return traps
@@ -77,7 +82,7 @@ extension FaultInjector {
     case .fault(let number):
       guard let draw = callFaults.waiting.first(where: { $0.draw.number == number })?.draw else { return }
       propose(draw, on: node, call: call, at: now)
-    case .diskError, .census: preconditionFailure("the nemesis sets no such trap")
+    case .diskError, .census, .crashPoint: preconditionFailure("the nemesis sets no such trap")
     }
   }
 

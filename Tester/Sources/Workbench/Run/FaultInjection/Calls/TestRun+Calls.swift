@@ -16,11 +16,13 @@ extension TestRun {
     guard isInSetup || phase == .running else { return [] }
     var traps: [CallTrap] = nemesis?.callTraps(inSetup: isInSetup) ?? []
     if hostFaults == .on { traps += diskErrors.traps }
-    for node in options.nodes.indices where options.listsCalls {
+    guard let request = options.census, !(isInSetup && request.isOfCommand) else { return traps }
+    for node in options.nodes.indices {
       let period: Range<Instant> = .zero..<(nemesis?.end ?? Instant(nanoseconds: .max))
       traps.append(
         CallTrap(
-          .census(isOfSetup: isInSetup), node: node, period: period, .sites, stopsBefore: true, passing: .max)
+          .census(isOfSetup: isInSetup), node: node, period: period, .sites(request), stopsBefore: true,
+          passing: .max)
       )
     }
     return traps
@@ -37,8 +39,11 @@ extension TestRun {
       let isDue: Bool = isOfSetup ? isInFirstStart && !call.isServing : phase == .running
       census.add(
         call, of: node, at: .zero + (time - origin), isInSetup: isOfSetup,
-        isOpen: isDue && !call.isByTest && time >= faults.quietEnd,
+        isOpen: isDue && call.isByTest == options.census?.isOfCommand && time >= faults.quietEnd,
         isAfterCrash: faults.rows.contains { $0.source.isInjected && $0.state.stopped.contains(node) })
+      return nil
+    case .crashPoint:
+      if let point = call.crashPoint { census.add(point, at: call, time: .zero + (time - origin)) }
       return nil
     case .diskError: return hostFaults == .on ? diskErrors.take(owner, on: node, at: time) : nil
     case .rule(let index) where nemesis?.eventFaults.rules[index].trigger.isInSetup == true:
@@ -60,8 +65,9 @@ extension TestRun {
       let row = faults.rows[earlier...].first(where: { !$0.isOmitted && $0.record.call != nil })
     else { return nil }
     if row.record.fault.endsNodes {
-      let calls = LastCalls(
+      var calls = LastCalls(
         made: call.recent.map(\.description), next: call.next?.description, isInSetup: isInFirstStart)
+      calls.steps = call.steps
       record(DiskEvent(node: node, time: now, .crash(calls)))
     }
     switch row.record.fault {

@@ -71,7 +71,8 @@ struct SiteList {
   func trigger(at visit: Int, of site: Site) -> FaultTrigger {
     let short: Key = site.key.withoutPredecessor
     let pattern: CallSite =
-      ambiguous.contains(short) || short.pattern.qualifiers.isEmpty ? site.key.pattern : short.pattern
+      short.pattern.call.kind != .exit && (ambiguous.contains(short) || short.pattern.qualifiers.isEmpty)
+      ? site.key.pattern : short.pattern
     var trigger = FaultTrigger(
       pattern, number: census.ordinal(ofVisit: visit, among: pattern), in: node(of: visit))
     trigger.isInSetup = site.key.isInSetup

@@ -23,8 +23,9 @@ extension Swarm {
       }
     }
     guard !crashes.isEmpty else { return nil }
-    if crashes.values.contains(where: { $0.contains(.powerLoss) }) { base.giveDisks() }
-    base.conditions.disks?.faultNames.removeAll { $0 != "slow" }
+    let isSingle: Bool = base.target.hasWorkload && base.options.nodes.count == 1 && !isGiven(.noDisk)
+    if isSingle || crashes.values.contains(where: { $0.contains(.powerLoss) }) { base.giveDisks() }
+    base.conditions.disks?.faultNames.removeAll { $0 != "slow" && $0 != "strict" }
     return SiteWalk.Rules(
       base: base, crashes: crashes, diskFaults: asked.disks?.faultNames ?? [],
       mayEndEarly: !asked.target.hasWorkload)
@@ -45,7 +46,10 @@ extension Swarm {
     }
     try change(&plan) {
       let pairs: Int = 2 * $0.options.nodes.count
-      $0.options.concurrency = (23 + pairs) / pairs * pairs
+      let isSingle: Bool = $0.options.nodes.count == 1
+      if isSingle, PlanOption.finalReads.matters(to: $0) { $0.options.finalReads = true }
+      // Each client does the final reads, which are much of the cost of a crash state.
+      $0.options.concurrency = isSingle && $0.options.hasFinalOperations ? 4 : (23 + pairs) / pairs * pairs
       // Otherwise only the first of many registers has readers.
       if $0.options.workload == LinKVWorkload.name { $0.options.keyCount = 2 }
       $0.options.timeLimit = .seconds(Int(min(60, max(5, 100 / $0.options.rate))))

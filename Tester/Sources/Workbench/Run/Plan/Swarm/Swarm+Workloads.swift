@@ -90,6 +90,7 @@ extension SimulationPlan {
     if options.targets(of: .powerLoss).count < options.nodes.count {
       conditions.disks?.faults.removeAll { $0 == .lose || $0 == .tear }
     }
+    if options.excludesTornWrites { conditions.disks?.faults.removeAll { $0 == .tear } }
     if !kills { options.hasStaleRestarts = false }
   }
 }

@@ -1,5 +1,5 @@
-/// The suite no longer has a fault that a request names, so no seed can run, and the verdict is Unknown.
-package struct MissingFault: Error {
+/// No seed can run, so the verdict is Unknown. For example, a suite no longer has the fault that a request names.
+package struct NothingToTest: Error {
   let reason: String
 
   /// Reports the verdict of a replay.

@@ -1,0 +1,44 @@
+import EddyHistory
+import EddyProcess
+import EddyTiming
+import EddyVerdicts
+import EddyVirtualDisk
+import EddyVirtualProcesses
+
+/// Concludes the record of a run of `eddy crash` with the result of its check.
+struct CrashCheck {
+  /// Nil if the user has given a check.
+  let rule: FileRule?
+  /// The saved state that the run stands for; nil if the run's own disk has the files.
+  let playback: Playback?
+  /// The directory of that disk.
+  let volumes: String
+
+  func conclude(_ record: inout TestRecord, at now: Instant) {
+    if let rule { return record.commands.append(rule.check(at: now, content: contents())) }
+    guard let index = record.commands.lastIndex(where: \.isFinal),
+      let failure = record.commands[index].failure,
+      record.commands.contains(where: { $0.isDriver && $0.ending == .killed })
+    else { return }
+    // What a check prints differs with each damaged byte, so it cannot tell bugs apart.
+    let output: [String] = record.commands[index].output
+    let story: String = "After the crash, the check \(failure)\(output.isEmpty ? "." : ":")".quoting(output)
+    record.commands[index].finding = CommandRun.Finding(
+      name: "failed-check", detail: "", story: story, messages: [])
+  }
+
+  /// A function that returns the bytes of a file or the target of a link; nil if it is missing.
+  private func contents() -> (_ path: String) -> [UInt8]? {
+    if let snapshot = playback?.snapshot {
+      let files: [String: DiskSnapshot.File] = snapshot.files
+      return { files[$0].map(snapshot.bytes) }
+    }
+    return { (path: String) -> [UInt8]? in
+      switch FileStatus(volumes + path)?.kind {
+      case .symbolicLink: try? FileSystem.targetOfLink(bytes: Array((volumes + path).utf8))
+      case .regular: (try? RealFile(volumes + path)).map { $0.read(0..<$0.size) }
+      default: nil
+      }
+    }
+  }
+}
