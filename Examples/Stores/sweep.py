@@ -1,11 +1,10 @@
 #!/usr/bin/env python3
-"""Installs a store with pip, and crashes it at each of its sites until a seed fails.
+"""Installs a store with pip, and checks each state that a crash of it can leave.
 
 Flags after `--` go to `eddy simulate`, in place of those of the sweep. The exit code is Eddy's.
 """
 
 import argparse
-import re
 import shutil
 import subprocess
 import sys
@@ -13,20 +12,21 @@ from dataclasses import dataclass
 from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
-WORKLOAD = ["-w", "g-set", "--node-count", "1", "--concurrency", "25", "--rate", "20", "--time-limit", "4"]
-SWARM = ["--swarm", "--skip-sites", "first-start"]
-POWER_LOSSES = ("--disk-faults", "tear")
-KILLS = ("--no-disk",)
-FAILED_FSYNCS = ("--disk-faults", "tear,fail")
+WORKLOAD = ["-w", "g-set", "--node-count", "1", "--concurrency", "4", "--rate", "20", "--time-limit", "4"]
+# These stores promise to keep only the writes that they have acknowledged.
+SWARM = ["--swarm", "--skip-sites", "first-start", "--known-failure", "lost-unacknowledged"]
+KILLS = ("--exclude-faults", "power-loss")
+FAILED_FSYNCS = ("--disk-faults", "fail")
 
 
 @dataclass(frozen=True)
 class Store:
-    package: str | None  # None for SQLite, which comes with Python.
-    faults: tuple[str, ...] = POWER_LOSSES
+    package: str | None  # None for those that come with Debian's Python.
+    faults: tuple[str, ...] = ()
 
 
 STORES = {
+    "berkeleydb": Store(None),
     "diskcache": Store("diskcache", faults=KILLS),  # It promises nothing about power losses.
     "duckdb": Store("duckdb"),
     "durus": Store("durus"),
@@ -38,6 +38,7 @@ STORES = {
     "tantivy": Store("tantivy"),
     "turso": Store("pyturso", faults=FAILED_FSYNCS),
     "unqlite": Store("unqlite", faults=FAILED_FSYNCS),
+    "xapian": Store(None),
     "zodb": Store("zodb"),
 }
 
@@ -57,22 +58,13 @@ def install(package: str) -> Path:
 
 
 def command(name: str, flags: list[str]) -> list[str]:
+    adapter, program = HERE / f"{name}_set.py", ["--bin", "/usr/bin/python3"]
     if package := STORES[name].package:
-        adapter, variable = HERE / f"{name}_set.py", f"PYTHONPATH={install(package)}"
-    else:
-        adapter, variable = HERE.parent / "Servers/sqlite.py", "OPTIONS=journal_mode=WAL synchronous=FULL wal_autocheckpoint=10"
-    return ["eddy", "simulate", *WORKLOAD, "--bin", sys.executable, "--env", variable, *flags, "--", str(adapter), "{dir}"]
-
-
-def sweep_flags(name: str) -> list[str]:
-    """Selects the seeds of a store's sites, and leaves out the swarm's random seeds."""
-    swarm = [*SWARM, *STORES[name].faults]
-    listing = subprocess.run(command(name, [*swarm, "--list-faults"]), capture_output=True, text=True)
-    seeds = re.findall(r"^(\d+) +on ", listing.stdout, re.MULTILINE)
-    if not seeds:
-        print(listing.stdout + listing.stderr, end="")
-        sys.exit(listing.returncode or 2)
-    return [*swarm, "--seeds", ",".join(seeds), "--until-failure"]
+        program = ["--bin", sys.executable, "--env", f"PYTHONPATH={install(package)}"]
+    elif name == "sqlite":
+        adapter = HERE.parent / "Servers/sqlite.py"
+        program += ["--env", "OPTIONS=journal_mode=WAL synchronous=FULL wal_autocheckpoint=10"]
+    return ["eddy", "simulate", *WORKLOAD, *program, *flags, "--", str(adapter), "{dir}"]
 
 
 def main() -> int:
@@ -82,7 +74,7 @@ def main() -> int:
     name = parser.parse_args(sys.argv[1:separator]).store
     if not shutil.which("eddy"):
         parser.error("eddy is not on PATH")
-    return subprocess.run(command(name, sys.argv[separator + 1 :] or sweep_flags(name))).returncode
+    return subprocess.run(command(name, sys.argv[separator + 1 :] or [*SWARM, *STORES[name].faults])).returncode
 
 
 if __name__ == "__main__":

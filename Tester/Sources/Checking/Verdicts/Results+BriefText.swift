@@ -45,7 +45,8 @@ extension Results {
     return anomalies.enumerated().compactMap { (index: Int, anomaly: Anomaly) in
       let example: Anomaly.Example = anomaly.examples[0]
       var lines: [String] = [example.cause?.line, index == 0 ? guess : nil].compactMap(\.self)
-      if guess == nil {
+      // The cause of a crash test says all that its circumstances do.
+      if guess == nil, anomaly.category != .crash || lines.isEmpty {
         var facts: [String] = Array(example.circumstances.flatMap(\.factLines).prefix(Self.circumstanceLimit))
         if facts.last?.hasSuffix(":") == true { facts.removeLast() }
         lines += lines.isEmpty && !facts.isEmpty ? ["Explanation of \(anomaly.name):"] + facts : facts

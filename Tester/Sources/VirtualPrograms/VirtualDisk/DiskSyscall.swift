@@ -92,7 +92,7 @@ struct DiskSyscall {
   var use: DiskUse {
     switch FileCall(call, host, thread.process) {
     case .write(let write):
-      guard let target = target(of: write) else { return [] }
+      guard let target = target(of: write) else { return write.count > 0 ? .misses : [] }
       // The last write may have taken the blocks.
       disk.concludeWrite()
       let allocates: Bool = disk.unreserved(target.range, in: target.file) != nil
@@ -111,10 +111,17 @@ struct DiskSyscall {
     case .mkdir(let name):
       guard let path = path(name), place(of: path) != nil else { return [] }
       return FileStatus(path) == nil ? [.touches, .allocates] : .touches
-    case .open(let name, _), .truncate(let name, _): return place(of: path(name)) == nil ? [] : .touches
-    case .changeEntries(let names, _): return names.contains { place(of: path($0)) != nil } ? .touches : []
+    case .open(let name, _), .truncate(let name, _): return use(of: [name])
+    case .changeEntries(let names, _): return use(of: names)
     case .sync(nil, _), nil: return []
     }
+  }
+
+  /// A call fails if its directory does not exist.
+  private func use(of names: [FileCall.Path]) -> DiskUse {
+    let paths: [String] = names.compactMap { path($0) }
+    if paths.contains(where: { place(of: $0) != nil }) { return .touches }
+    return paths.contains { FileStatus($0.parentPath, followsLink: true) != nil } ? .misses : []
   }
 
   /// Observes a call, and records its change if the call succeeds.

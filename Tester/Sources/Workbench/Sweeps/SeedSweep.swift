@@ -32,6 +32,8 @@ package final class SeedSweep {
   /// A run of programs takes so long that the start of a process for a few of them does not count. Small batches show
   /// progress, and an interrupted sweep loses little.
   private static let largestBatchOfPrograms: UInt64 = 5
+  /// The check of a saved crash state is much shorter.
+  private static let largestBatchOfStates: UInt64 = 20
 
   /// Read once, so that sweeps that share a queue agree: the list begins with whichever CPU this process runs on.
   private static let allowedProcessors: [Int32] = System.allowedProcessors
@@ -262,7 +264,8 @@ package final class SeedSweep {
     }
     guard let first = waiting.ranges.first?.lowerBound, first <= round.upperBound else { return nil }
     // The batches of other jobs run to their end after a failure, and the seeds of programs take long.
-    let largest = !isPinned ? Self.largestBatch : endsAtFailure ? 1 : Self.largestBatchOfPrograms
+    let ofPrograms: UInt64 = sites.last?.isState == true ? Self.largestBatchOfStates : Self.largestBatchOfPrograms
+    let largest = !isPinned ? Self.largestBatch : endsAtFailure ? 1 : ofPrograms
     // Each job gets several batches, so that the last one does not delay the end for long.
     let size = max(1, min(largest, UInt64((guide == nil ? seeds.count : round.count) / jobs / 4)))
     return waiting.takeFirst(min(size - 1, round.upperBound - first) + 1).map { Rest($0, $0) }

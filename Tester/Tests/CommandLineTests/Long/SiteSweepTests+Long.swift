@@ -14,7 +14,7 @@ extension SiteSweepTests {
       let (code, text) = try test.simulate("--swarm --seeds 1..20 --until-failure --jobs 1", bug: "unlink")
       expectEqual(code, 1, "\(text)")
       expectContains(text, "It crashed before `rename of set.new to set`.")
-      expectContains(text, " faults. To try the rest, use --seeds ")
+      expectContains(text, ". To check the rest, use --seeds ")
       let replay = try require(
         text.firstMatch(of: /\nreplay: (.* --fault 'on unlink#\d+ of set in n0: .*)\n(digest: \d+)/),
         "\(text)")
@@ -25,11 +25,11 @@ extension SiteSweepTests {
     }
 
     @Test func aCorrectProgramPassesAllSitesWithAllDiskFaults() throws {
-      let flags: String = "--swarm --disk-faults tear,fail,full --seeds 1..40"
+      let flags: String = "--swarm --disk-faults tear,fail,full"
       for part in 1...2 { _ = try test.simulate("\(flags) --part \(part)/2 --findings \(part).jsonl") }
       let (code, text) = try test.folder.eddy("summary 1.jsonl 2.jsonl --html sweep.html")
       expectEqual(code, 0, "\(text)")
-      expectContains(text, "Tried all ")
+      #expect(text.contains(/Checked (\d+) of \1 crash states/), "\(text)")
       expectContains(text, "add --disk-faults strict")
       try expectLacks(test.folder.text(of: "1.jsonl"), "\"kind\":\"unknown")
       try expectContains(
@@ -37,8 +37,8 @@ extension SiteSweepTests {
     }
 
     @Test func aStrictSweepIsNotAskedToBeStrict() throws {
-      let text: String = try test.simulate("--swarm --disk-faults strict --seeds 1..40").text
-      expectContains(text, "Tried all ")
+      let text: String = try test.simulate("--swarm --disk-faults strict").text
+      #expect(text.contains(/Checked (\d+) of \1 crash states/), "\(text)")
       expectLacks(text, "add --disk-faults strict")
     }
 
@@ -58,7 +58,7 @@ extension SiteSweepTests {
     }
 
     @Test func aCrashInTheFirstStartSaysSoAndCanBeLeftOut() throws {
-      let text: String = try test.simulate("--swarm --seeds 1..40", bug: "stamp").text
+      let text: String = try test.simulate("--swarm", bug: "stamp").text
       expectContains(text, "This was its first start, so no data was at stake yet.")
       expectContains(text, "add --skip-sites first-start")
       let (code, rest) = try test.simulate("--swarm --seeds 1..30 --skip-sites first-start", bug: "stamp")

@@ -109,6 +109,7 @@ import Testing
           case .volume(let name): "volume \(name)"
           case .memory: "tmpfs"
           case .text: "text"
+          case .partialCopy: "copy"
           }
         return "\(mount.target) \(source) \(mount.isReadOnly ? "ro" : "rw")"
       }

@@ -102,10 +102,9 @@ package struct Preparation {
     return test
   }
 
-  /// The seeds of all sites, as far as `--seeds` includes them. Seed 1 of a swarm is random, and runs too.
+  /// The seeds of all sites, as far as `--seeds` includes them. Without sites, seed 1 runs as usual, and seed 2 shows a failure without faults.
   private func seedsOfStates(in test: PreparedTest) throws -> SeedList {
-    let trials: [UInt64]? = test.planner.sites?.trials.map(\.seed)
-    let all: [UInt64] = ([1] + (trials?.isEmpty == true ? [2] : trials ?? [])).uniqued()
+    let all: [UInt64] = test.planner.sites.map { $0.trials.isEmpty ? [2] : $0.trials.map(\.seed) } ?? [1]
     let seeds: [UInt64] = all.filter { request.sweep.seeds?.seeds.contains($0) ?? true }
     guard !seeds.isEmpty else {
       throw UsageError("--seeds: there are only \(all.count.counted("crash state"))")

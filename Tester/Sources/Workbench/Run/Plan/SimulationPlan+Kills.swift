@@ -39,7 +39,7 @@ extension SimulationPlan {
     var changed = options
     changed.faults = options.faults.map { $0 == .powerLoss ? .kill : $0 }.uniqued()
     for index in changed.script.indices where changed.script[index].fault == .powerLoss {
-      changed.script[index].fault = .kill
+      (changed.script[index].fault, changed.script[index].state) = (.kill, nil)
     }
     guard changed.conflict == nil else { return }
     if disks != nil { conditions.giveDisks() }

@@ -6,7 +6,7 @@ import EddyVirtualDisk
 
 /// The check of `eddy crash` without `--after`: a crash must not destroy a file that exists before and after the command.
 ///
-/// The file must have a content that the command found or had finished writing, perhaps with more at its end.
+/// The file must have its old content, perhaps with more at its end, or a content that the command had finished writing.
 struct FileRule {
   /// A file that the command changes.
   private struct Watched {
@@ -81,11 +81,7 @@ struct FileRule {
     var destroyed: [(path: String, file: Watched, left: [UInt8]?)] = []
     for (path, file) in files.sorted(by: { $0.key < $1.key }) {
       let left: [UInt8]? = content(path)
-      if let left,
-        ([file.old, file.new] + file.finished).contains(where: { left.starts(with: snapshot.bytes(of: $0)) })
-      {
-        continue
-      }
+      if let left, isWhole(left, of: file) { continue }
       if left == nil || file.isReplaced || file.wasTruncated {
         destroyed.append((path, file, left))
       } else if run.suspicion == nil {
@@ -99,6 +95,15 @@ struct FileRule {
       name: Self.failureName, detail: "a file that is \(file.isReplaced ? "replaced" : "rewritten in place")",
       story: story(of: name(of: path), file, left: left, others: others), messages: [])
     return run
+  }
+
+  private func isWhole(_ left: [UInt8], of file: Watched) -> Bool {
+    // An empty file in between is a placeholder, and no finished content.
+    let finished: [DiskSnapshot.File] = left.isEmpty ? [] : file.finished
+    return left.starts(with: snapshot.bytes(of: file.old))
+      || ([file.new] + finished).contains {
+        snapshot.size(of: $0) == left.count && snapshot.bytes(of: $0) == left
+      }
   }
 
   private func name(of path: String) -> String {
@@ -134,7 +139,10 @@ struct FileRule {
       "before the command: \(describe(old))", "after the command:  \(describe(new))",
       "after the crash:    \(describe(left))",
     ]
+    let advice: String =
+      file.isReplaced && left != nil
+      ? "" : "\nTo keep it, write a new file, fsync that, and rename it over the old one."
     return "The crash destroyed `\(shown)`.\(rest)".quoting(lines)
-      + "\nIf this file may be lost, add --ignore \(shown.shellQuoted)."
+      + advice + "\nIf this file may be lost, add --ignore \(shown.shellQuoted)."
   }
 }

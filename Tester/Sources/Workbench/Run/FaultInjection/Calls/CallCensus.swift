@@ -49,10 +49,9 @@ package struct CallCensus: Sendable {
       indices[call.site] = index
     }
     let kind: CallKind = call.site.call.kind
-    let isOffDisk: Bool =
-      [.open, .write, .truncate, .rename, .link].contains(kind) && !call.disk.contains(.touches)
-    if isOffDisk, !isInSetup, !callsOffDisk.contains(call.site.call) { callsOffDisk.append(call.site.call) }
-    if isOffDisk && !isInSetup || kind == .send { effectCount += 1 }
+    let isOffDisk: Bool = call.disk.contains(.misses) && !isInSetup
+    if isOffDisk { callsOffDisk.append(call.site.call) }
+    if isOffDisk || kind == .send { effectCount += 1 }
     let place: Int = visits.last.map { sites[$0.site].call.kind == .send ? 0 : $0.placeInRequest + 1 } ?? 0
     lastVisits[call.thread] = visits.count
     visits.append(

@@ -16,6 +16,8 @@ package struct DiskUse: OptionSet, Hashable, Sendable, BitwiseCopyable {
   package static let allocates = DiskUse(rawValue: 4)
   /// The program has finished starting, so it may get a disk error.
   package static let mayFail = DiskUse(rawValue: 8)
+  /// It changes a file that is not on the disk.
+  package static let misses = DiskUse(rawValue: 16)
 }
 
 /// A request that a node report some of its system calls.

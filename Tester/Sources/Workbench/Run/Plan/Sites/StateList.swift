@@ -41,10 +41,11 @@ struct StateList {
   private(set) var firstRoundCount: Int = 0
 
   /// - Parameters:
-  ///   - killsFirst: Whether the states are in the order of time instead, and kills first, which are the easiest to explain.
+  ///   - isOfCommand: If so, kills come first, which are the easiest to explain, and the order is otherwise that of time.
   ///   - isIncluded: Whether a state may be checked, given its site and its crash point.
-  init(of list: SiteList, killsFirst: Bool, where isIncluded: (SiteList.Site, CrashPoint, SavedState) -> Bool)
-  {
+  init(
+    of list: SiteList, isOfCommand: Bool, where isIncluded: (SiteList.Site, CrashPoint, SavedState) -> Bool
+  ) {
     let census: CallCensus = list.census
     var sites: [Int: Int] = [:]
     for (index, site) in list.sites.enumerated() { for visit in site.visits { sites[visit] = index } }
@@ -68,6 +69,24 @@ struct StateList {
         }
       }
     }
+    // Each site of a store gets a kill and a power loss, even if another site leads to the same state.
+    for (site, own) in list.sites.enumerated() where !isOfCommand {
+      let visit: Int? = list.lateVisit(of: own)
+      guard let index = census.points.lastIndex(where: { $0.visit == visit && !$0.crash.isEntering }) else {
+        continue
+      }
+      for number in [SavedState.everything, SavedState.nothing]
+      where !kinds.keys.contains(where: { $0.site == site && !$0.isEntering && $0.number == number }) {
+        // A point lists only distinct states.
+        guard let same = census.points[index].crash.states.last(where: { $0.number <= number }) else {
+          continue
+        }
+        let state = SavedState(number: number, snapshot: same.snapshot)
+        guard isIncluded(own, census.points[index].crash, state) else { continue }
+        let kind = Kind(site: site, isEntering: false, number: number, placeInRequest: 0)
+        kinds[kind] = [Entry(site: site, point: index, state: state)]
+      }
+    }
     let order: [(key: Kind, value: [Entry])] = kinds.sorted {
       ($0.key.site, $0.value.count, $0.value[0].point, $0.key.number)
         < ($1.key.site, $1.value.count, $1.value[0].point, $1.key.number)
@@ -83,7 +102,7 @@ struct StateList {
       // Early in a run there is little to lose.
       for (round, entry) in own.reversed().enumerated() {
         let rank: [Int] = [round, isInSetup ? 1 : 0, turns[fault, default: 0], fault]
-        ranked.append((killsFirst ? [fault, entry.point, kind.number] : rank, entry))
+        ranked.append((isOfCommand ? [fault, entry.point, kind.number] : rank, entry))
       }
     }
     entries = ranked.sorted { $0.rank.lexicographicallyPrecedes($1.rank) }.map(\.entry)

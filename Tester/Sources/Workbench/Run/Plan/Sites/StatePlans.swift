@@ -22,7 +22,7 @@ struct StatePlans {
     names = sites.sites.map { sites.name(of: $0) + ($0.key.isInSetup ? " during setup" : "") }
     mayKill = crashes.contains(.kill)
     hasFinalReads = options.hasFinalOperations
-    states = StateList(of: sites, killsFirst: options.isSelfDriven) {
+    states = StateList(of: sites, isOfCommand: options.isSelfDriven) {
       (site: SiteList.Site, point: CrashPoint, state: SavedState) -> Bool in
       guard !site.key.isInSetup || hasFirstStart && site.key.pattern.call.kind.isOfFile else { return false }
       if state.number == SavedState.everything, crashes.contains(.kill) {
@@ -65,7 +65,12 @@ struct StatePlans {
     var fault = ScriptedFault(
       isKill(entry) ? .kill : .powerLoss, at: trigger(of: entry),
       for: base.options.isSelfDriven ? nil : SiteWalk.downtime)
-    if !isKill(entry) { fault.state = entry.state.number }
+    let visit: CallCensus.Visit = sites.census.visits[sites.census.points[entry.point].visit]
+    // Without a state, a power loss comes only after a synchronous write has ended.
+    let isPlain: Bool =
+      entry.state.number == SavedState.nothing
+      && !(visit.disk.contains(.syncs) && fault.trigger?.event.call == .write)
+    if !isKill(entry), !isPlain { fault.state = entry.state.number }
     plan.options.script = [fault]
     guard !base.options.isSelfDriven, base.options.rate > 0 else { return plan }
     // What the crash has left shows in the next reads, so the rest of the workload would only cost time.

@@ -1,0 +1,55 @@
+import Foundation
+import TesterSupport
+import Testing
+
+/// `eddy crash` on shell commands that save the file `notes`.
+@Suite(.threaded, .needsPtrace, .needsNamespaces) struct CrashCommandTests {
+  static let replacing = "echo new > tmp && mv tmp notes"
+  static let durable = "echo new > tmp && sync tmp && mv tmp notes && sync ."
+
+  let folder: ProjectFolder
+
+  /// The Compose file of the folder is no part of the test.
+  init() throws {
+    folder = try ProjectFolder(services: "db: {image: missing}")
+    try folder.shell("echo old > notes; chmod 644 notes")
+  }
+
+  func crash(_ command: String, _ flags: String = "") throws -> (code: Int32, text: String) {
+    try folder.eddy("crash '\(command)' \(flags)")
+  }
+
+  @Test func aKillDestroysAFileThatIsRewrittenInPlace() throws {
+    let (code, text) = try crash("echo new > notes", "--no-reruns")
+    expectEqual(code, 1, "\(text)")
+    expectContains(text, "before the command: 4 bytes, \"old\\n\"")
+    expectContains(text, "after the crash:    empty")
+    expectContains(text, "replay: eddy crash 'echo new > notes' --fault 'on open#1 of notes: kill it'")
+    expectContains(text, "Invalid: 1 distinct failure")
+    try expectEqual(folder.text(of: "notes"), "old\n")
+  }
+
+  @Test func aDurableReplacementPassesAllStates() throws {
+    let (code, text) = try crash(Self.durable, "--disk-faults strict")
+    expectEqual(code, 0, "\(text)")
+    let counts = try require(text.firstMatch(of: /Checked (\d+) of (\d+) crash states/), "\(text)")
+    expectEqual(counts.1, counts.2)
+  }
+
+  @Test(arguments: [
+    ("cat notes", "", 2, "the command changes no file, so"),
+    ("echo > other", "", 2, "changes no file that existed before it"),
+    ("echo new > notes; exit 3", "", 2, "the command exited with code 3 without any crash"),
+    ("echo new > notes", "--setup false", 2, "the command of --setup exited with code 1"),
+    ("echo new > notes", "--after false", 2, "the check of --after exited with code 1"),
+    ("echo new > notes", "--ignore notes", 2, "changes no file that existed before it"),
+    ("true", "--after true --ignore notes", 254, "--ignore cannot be combined with --after"),
+    ("true", "--disk-faults full", 254, "is not a crash"),
+    ("no-such-program", "", 254, "cannot find the program"),
+  ])
+  func aTestThatShowsNothingSaysWhy(command: String, flags: String, expected: Int32, message: String) throws {
+    let (code, text) = try crash(command, flags)
+    expectEqual(code, expected, "\(text)")
+    expectContains(text, message)
+  }
+}
