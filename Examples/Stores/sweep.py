@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Installs a store with pip, and checks each state that a crash of it can leave.
 
-Flags after `--` go to `eddy simulate`, in place of those of the sweep. The exit code is Eddy's.
+Flags after `--` go to `eddy simulate`. Unless they include `--fault`, they add to those of the sweep. The exit code is Eddy's.
 """
 
 import argparse
@@ -12,9 +12,11 @@ from dataclasses import dataclass
 from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
-WORKLOAD = ["-w", "g-set", "--node-count", "1", "--concurrency", "4", "--rate", "20", "--time-limit", "4"]
+WORKLOAD = ["-w", "g-set", "--node-count", "1", "--concurrency", "25", "--rate", "20", "--time-limit", "4"]
+# Each client does a final read on each state, and 2 s reach a compaction.
+SWARM = ["--swarm", "--skip-sites", "first-start", "--concurrency", "4", "--time-limit", "2"]
 # These stores promise to keep only the writes that they have acknowledged.
-SWARM = ["--swarm", "--skip-sites", "first-start", "--known-failure", "lost-unacknowledged"]
+SWARM += ["--known-failure", "lost-unacknowledged"]
 KILLS = ("--exclude-faults", "power-loss")
 FAILED_FSYNCS = ("--disk-faults", "fail")
 
@@ -74,7 +76,9 @@ def main() -> int:
     name = parser.parse_args(sys.argv[1:separator]).store
     if not shutil.which("eddy"):
         parser.error("eddy is not on PATH")
-    return subprocess.run(command(name, sys.argv[separator + 1 :] or [*SWARM, *STORES[name].faults])).returncode
+    flags = sys.argv[separator + 1 :]
+    sweep = [] if "--fault" in flags else [*SWARM, *STORES[name].faults]
+    return subprocess.run(command(name, [*sweep, *flags])).returncode
 
 
 if __name__ == "__main__":

@@ -13,7 +13,7 @@ final class CrashCommand: ParsableCommand {
       can leave. Without --after, a crash must not destroy a file that exists both before and after the command.
 
         eddy crash 'black app.py'
-        eddy crash 'git commit -m x' --setup 'git init && git add .' --after 'git fsck'
+        eddy crash 'git commit -m x' --setup 'git add .' --after 'git fsck'
       """)
 
   @Argument(help: "The command to crash, in quotes.") private var command: String

@@ -95,7 +95,7 @@ extension Recording {
   }
 
   static let mistakes: [(DiskEvent, String)] = [
-    (powerLoss(change("a", 4150), change("b", 4800, "16 17")), "n0 did not fsync `b`"),
+    (powerLoss(change("a", 10), change("b", 4800, "16 17")), "n0 did not fsync `b`"),
     (powerLoss(change("wal", 4150, "17", .write, .syncRunning)), "n0 did not finish the fsync of `wal`"),
     (
       powerLoss(change("wal", 4150, "17", .write, .syncFailed)),
@@ -121,6 +121,10 @@ extension Recording {
 
   @Test(arguments: mistakes.indices) func eachMistakeIsNamed(row: Int) {
     expectContains(text([Self.mistakes[row].0]), "Likely cause: " + Self.mistakes[row].1)
+  }
+
+  @Test func aLaterCopyOfTheValueIsNotAccusedIfItsOwnWriteWasLostToo() {
+    expectLacks(text([powerLoss(change("a", 4150), change("b", 4800, "16 17"))]), "did not fsync")
   }
 
   @Test(arguments: ["\u{1}\u{2}", "170 n17 1.17 08:17", "12:00:04 added 17"])

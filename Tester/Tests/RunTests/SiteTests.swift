@@ -91,6 +91,16 @@ import Testing
         call.disk = text.hasPrefix("fsync") ? [.touches, .syncs, .mayFail] : .touches
         census.add(
           call, of: node, at: .zero + .seconds(second), isInSetup: false, isOpen: true, isAfterCrash: false)
+        var point = CrashPoint(isEntering: false)
+        point.hasUsedDisk = true
+        if nodes > 1 {
+          point.stateCount = diskFaults == nil ? 0 : 3
+        } else {
+          // Only the rename leaves anything to lose.
+          point.states = [SavedState(number: 1, snapshot: text.hasPrefix("fsync") ? second + 1 : 20)]
+          if text.hasPrefix("rename") { point.states += [(2, 21), (3, 1), (4, 22)].map(SavedState.init) }
+        }
+        if nodes == 1 || point.stateCount > 0 { census.add(point, at: call, time: .zero + .seconds(second)) }
       }
     }
     return try require(SiteWalk(rules, hasFirstStart: true) { _ in isFailing ? nil : census })
@@ -105,18 +115,19 @@ import Testing
     }
   }
 
-  @Test func aSingleStoreGetsMostlySitesAndRareOnesFirst() throws {
+  @Test func aSingleStoreGetsEachDistinctStateAndRareOnesFirst() throws {
     let walk = try walk(nodes: 1)
     expectEqual(
-      turns(of: walk, 1...9),
+      turns(of: walk, 1...7),
       [
         "1", "on fsync#1 of log in n0: kill it for 0.01; on restart#1 after 0.1: power-loss it for 0.01",
         "on rename#1 of *.tmp in n0: kill it for 0.01", "on rename#1 of *.tmp in n0: power-loss it for 0.01",
-        "2",
-        "on fsync#8 of log in n0: kill it for 0.01", "on fsync#8 of log in n0: power-loss it for 0.01",
-        "4294967301", "3",
+        "2", "on rename#1 of *.tmp in n0: power-loss it, state 4 for 0.01",
+        "on fsync#1 of log in n0: kill it for 0.01",
       ])
-    expectEqual(walk.trials.map(\.seed), [2, 3, 4, 6, 7])
+    let all: [String] = walk.trials.flatMap { turns(of: walk, $0.seed...$0.seed) }
+    expectEach(1...10) { all.contains("on fsync#\($0) of log in n0: kill it for 0.01") }
+    expectEmpty(all.filter { $0.contains("state 3") }, "an earlier kill leaves the same files")
   }
 
   @Test func replicasShareTheirSitesAndAlternateWithRandomSeeds() throws {
@@ -127,14 +138,14 @@ import Testing
   }
 
   @Test func aSiteGetsTheDiskFaultsThatTheUserHasEnabled() throws {
-    let walk = try walk(nodes: 1, diskFaults: "tear,fail,full")
+    let walk = try walk(nodes: 2, diskFaults: "tear,fail,full")
     expectEqual(
-      walk.trials.dropFirst().map(\.fault),
+      walk.trials.dropFirst(2).map(\.fault),
       ["kill", "power-loss", "tear", "kill", "power-loss", "tear", "fail"])
     let seed = try require(walk.trials.last?.seed)
     expectEqual(
       turns(of: walk, seed...seed),
-      ["on fsync#8 of log in n0: fail it; on fsync#8 of log in n0 after 0.1: power-loss it for 0.01"])
+      ["on fsync#8 of log in n1: fail it; on fsync#8 of log in n1 after 0.1: power-loss it for 0.01"])
     guard case .site(let plan) = walk.turn(of: seed) else { return }
     expectGreater(plan.options.timeLimit, .milliseconds(7100), "the crash after the error needs time")
     expectEqual(plan.options.optionalFaults, [])

@@ -98,7 +98,7 @@ struct FileRule {
   }
 
   private func isWhole(_ left: [UInt8], of file: Watched) -> Bool {
-    // An empty file in between is a placeholder, and no finished content.
+    // An empty file in between only reserves the name.
     let finished: [DiskSnapshot.File] = left.isEmpty ? [] : file.finished
     return left.starts(with: snapshot.bytes(of: file.old))
       || ([file.new] + finished).contains {
