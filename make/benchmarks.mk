@@ -71,7 +71,7 @@ library-bugs: build
 fidelity: build
 	python3 Tester/Benchmarks/Conformance/fidelity.py --eddy $(EDDY) $(ARGS)
 
-## store-bugs: crashes embedded stores at each of their sites, and runs the manual's command for each defect; ARGS='zodb lmdb' selects stores
+## store-bugs: checks the crash states of embedded stores, and runs the manual's command for each defect; ARGS='zodb lmdb' selects stores
 .PHONY: store-bugs
 store-bugs: build
 	$(with_programs) python3 Tester/Benchmarks/Bugs/stores.py $(ARGS)

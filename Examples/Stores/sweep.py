@@ -15,8 +15,8 @@ HERE = Path(__file__).resolve().parent
 WORKLOAD = ["-w", "g-set", "--node-count", "1", "--concurrency", "25", "--rate", "20", "--time-limit", "4"]
 # Each client does a final read on each state, and 2 s reach a compaction.
 SWARM = ["--swarm", "--skip-sites", "first-start", "--concurrency", "4", "--time-limit", "2"]
-# These stores promise to keep only the writes that they have acknowledged.
-SWARM += ["--known-failure", "lost-unacknowledged"]
+# For a store that serves a commit before it is durable, and promises nothing about that.
+ONLY_ACKNOWLEDGED = ("--known-failure", "lost-unacknowledged")
 KILLS = ("--exclude-faults", "power-loss")
 FAILED_FSYNCS = ("--disk-faults", "fail")
 
@@ -24,12 +24,12 @@ FAILED_FSYNCS = ("--disk-faults", "fail")
 @dataclass(frozen=True)
 class Store:
     package: str | None  # None for those that come with Debian's Python.
-    faults: tuple[str, ...] = ()
+    flags: tuple[str, ...] = ()
 
 
 STORES = {
     "berkeleydb": Store(None),
-    "diskcache": Store("diskcache", faults=KILLS),  # It promises nothing about power losses.
+    "diskcache": Store("diskcache", flags=KILLS),  # It promises nothing about power losses.
     "duckdb": Store("duckdb"),
     "durus": Store("durus"),
     "ladybug": Store("ladybug"),
@@ -38,10 +38,10 @@ STORES = {
     "rocksdb": Store("rocksdict"),
     "sqlite": Store(None),
     "tantivy": Store("tantivy"),
-    "turso": Store("pyturso", faults=FAILED_FSYNCS),
-    "unqlite": Store("unqlite", faults=FAILED_FSYNCS),
+    "turso": Store("pyturso", flags=FAILED_FSYNCS),
+    "unqlite": Store("unqlite", flags=FAILED_FSYNCS),
     "xapian": Store(None),
-    "zodb": Store("zodb"),
+    "zodb": Store("zodb", flags=ONLY_ACKNOWLEDGED),
 }
 
 
@@ -77,7 +77,7 @@ def main() -> int:
     if not shutil.which("eddy"):
         parser.error("eddy is not on PATH")
     flags = sys.argv[separator + 1 :]
-    sweep = [] if "--fault" in flags else [*SWARM, *STORES[name].faults]
+    sweep = [] if "--fault" in flags else [*SWARM, *STORES[name].flags]
     return subprocess.run(command(name, [*sweep, *flags])).returncode
 
 

@@ -97,8 +97,12 @@ import Testing
           point.stateCount = diskFaults == nil ? 0 : 3
         } else {
           // Only the rename leaves anything to lose.
-          point.states = [SavedState(number: 1, snapshot: text.hasPrefix("fsync") ? second + 1 : 20)]
-          if text.hasPrefix("rename") { point.states += [(2, 21), (3, 1), (4, 22)].map(SavedState.init) }
+          point.states = [
+            SavedState(number: 1, snapshot: text.hasPrefix("fsync") ? second + 1 : 20, times: 0)
+          ]
+          if text.hasPrefix("rename") {
+            point.states += [(2, 21), (3, 1), (4, 22)].map { SavedState(number: $0, snapshot: $1, times: 0) }
+          }
         }
         if nodes == 1 || point.stateCount > 0 { census.add(point, at: call, time: .zero + .seconds(second)) }
       }

@@ -1,6 +1,7 @@
 import CEddyVirtualProcess
 import EddyEventLoop
 import EddyProcess
+import EddyVirtualDisk
 
 /// Puts a directory of the host on a simulated disk, without copying the large parts that a command does not change.
 ///
@@ -30,9 +31,35 @@ struct PartialCopy {
     let isSmall: Bool = isComplete && files.reduce(0) { $0 + $1.info.size } <= Self.wholeLimit.bytes
     let parents: [String] = changed.flatMap { sequence(first: $0) { $0.count > 1 ? $0.parentPath : nil } }
     if isSmall {
-      try Errno.check(eddy_file_copy(original, copy))
+      try copyEntry("")
     } else {
       try copyEntries(of: "", parents: Set(parents))
+    }
+    try restoreHardLinks()
+  }
+
+  private func restoreHardLinks() throws(Errno) {
+    var first: [FileID: String] = [:]
+    for (path, _) in FileSystem.files(below: copy, limit: .max, skips: { _, _ in false }).files {
+      guard let status = path.path(below: copy).flatMap({ FileStatus(original + $0) }), status.links > 1
+      else { continue }
+      guard let other = first[status.id] else {
+        first[status.id] = path
+        continue
+      }
+      try FileSystem.remove(path)
+      try FileSystem.hardLink(path, to: other)
+    }
+  }
+
+  private func isLinkToChanged(_ file: FileStatus) -> Bool {
+    file.links > 1 && changed.contains { FileStatus(original + $0)?.id == file.id }
+  }
+
+  /// Other programs may remove files meanwhile, above all in `/tmp`.
+  private func copyEntry(_ path: String) throws(Errno) {
+    do { try Errno.check(eddy_file_copy(original + path, copy + path)) } catch {
+      if error != .noSuchFile || FileStatus(original + path) != nil { throw error }
     }
   }
 
@@ -40,8 +67,10 @@ struct PartialCopy {
     try FileSystem.makeDirectories(copy + directory)
     for path in try FileSystem.entries(of: original + directory).map({ "\(directory)/\($0)" }) {
       guard let status = FileStatus(original + path) else { continue }
-      if changed.contains(path) || !status.isDirectory && status.size < Self.largeFile {
-        try Errno.check(eddy_file_copy(original + path, copy + path))
+      if changed.contains(path)
+        || !status.isDirectory && (status.size < Self.largeFile || isLinkToChanged(status))
+      {
+        try copyEntry(path)
       } else if status.isDirectory, parents.contains(path) {
         try copyEntries(of: path, parents: parents)
       } else {

@@ -1,4 +1,5 @@
 import CEddyVirtualProcess
+import EddyEventLoop
 import EddyProcess
 package import EddyRun
 package import EddyVirtualKernel
@@ -14,6 +15,27 @@ extension ProgramDisk {
   package func use(by call: Syscall, of thread: VirtualThread, on host: any DiskHost) -> DiskUse {
     let use: DiskUse = DiskSyscall(call: call, disk: self, host: host, thread: thread).use
     return faults.mayErr ? use.union(.mayFail) : use
+  }
+
+  /// What a change of the permissions or times of a service's file does.
+  package func use(ofFileAt path: String, by thread: VirtualThread) -> DiskUse {
+    let real: String? = thread.hostPath(of: path, from: nil, hasOwnRoot: true, followsLast: true)
+    guard let status = real.flatMap({ FileStatus($0) }) else { return [] }
+    return tree[status.id] == nil ? .misses : .touches
+  }
+
+  /// Makes a rename that Linux has refused, because its directories are on different mounts of the disk. Returns the
+  /// result of the call; nil if one of them is not on the disk.
+  package func rename(betweenMounts call: Syscall, by thread: VirtualThread, on host: any DiskHost) -> Int? {
+    let paths: [String] = DiskSyscall(call: call, disk: self, host: host, thread: thread).renamedPaths
+    guard paths.count == 2 else { return nil }
+    do throws(Errno) {
+      if call.forbidsReplacing, FileStatus(paths[1]) != nil { throw .fileExists }
+      try FileSystem.rename(paths[0], to: paths[1])
+      return 0
+    } catch {
+      return -Int(error.code)
+    }
   }
 
   /// The name of the open file of a call, if the file is on the disk and has one. It is a path in the service, or else below the
@@ -107,7 +129,7 @@ struct DiskSyscall {
       return number == .syncfs ? .touches : [.touches, .syncs]
     case .msync(let address, _):
       return disk.mappedFile(at: address, of: thread.process) == nil ? [] : [.touches, .syncs]
-    case .ftruncate(let fd, _), .mmap(let fd): return file(at: holder(fd).path) == nil ? [] : .touches
+    case .ftruncate(let fd, _), .mmap(let fd): return file(at: holder(fd).path) == nil ? .misses : .touches
     case .mkdir(let name):
       guard let path = path(name), place(of: path) != nil else { return [] }
       return FileStatus(path) == nil ? [.touches, .allocates] : .touches
@@ -176,6 +198,12 @@ extension DiskSyscall {
     }
     return thread.hostPath(
       of: text, from: path.directory, hasOwnRoot: disk.tree.service != nil, followsLast: followsLast)
+  }
+
+  /// The real paths of those names of a rename that are on the disk.
+  fileprivate var renamedPaths: [String] {
+    guard case .changeEntries(let names, .rename) = FileCall(call, host, thread.process) else { return [] }
+    return names.compactMap { place(of: path($0)).flatMap { disk.tree.path(of: $0) } }
   }
 
   /// The directory of the disk in which a path ends, and its last name.

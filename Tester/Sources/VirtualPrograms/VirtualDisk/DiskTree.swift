@@ -10,7 +10,7 @@ package final class DiskTree {
   let service: String?
   /// The directory of a service whose files go by their relative paths.
   package var workingDirectory: String?
-  private let path: String
+  let path: String
   private(set) var root: Inode?
   /// The undo store as the parent of directories that are there while names are restored.
   private let aside = Inode(FileStatus(), at: nil)
@@ -52,12 +52,15 @@ package final class DiskTree {
   }
 
   /// What programs see in a directory. One that was removed is empty.
-  func children(of directory: Inode) -> [String: Inode] {
+  ///
+  /// Throws if two names differ only in their Unicode normalization, which Swift takes for one name.
+  func children(of directory: Inode) throws(Errno) -> [String: Inode] {
     guard let path = path(of: directory) else { return [:] }
     var children: [String: Inode] = [:]
     for name in (try? FileSystem.entries(of: path)) ?? [] {
-      let place = Inode.Place(directory: directory, name: name)
-      children[name] = FileStatus("\(path)/\(name)").map { inode($0, at: place) }
+      guard let status = FileStatus("\(path)/\(name)") else { continue }
+      let child: Inode = inode(status, at: Inode.Place(directory: directory, name: name))
+      guard children.updateValue(child, forKey: name) == nil else { throw .fileExists }
     }
     return children
   }

@@ -169,15 +169,21 @@ package final class FileTimes {
   /// Sets the change time, and the other timestamps that are given.
   private func update(_ file: FileStatus?, at now: Int, access: Int? = nil, modification: Int? = nil) {
     guard let file else { return }
-    let stamp = ProjectTimes.Stamp(time: file.modificationTime, size: file.size)
-    var times = table[file.id] ?? initialTimes(of: file.id, stamp, isDirectory: file.isDirectory) { "" }
+    var times: StatusResult.Times = times(of: file)
     times.access = access ?? times.access
     times.modification = modification ?? times.modification
     times.change = now
     set(times, of: file.id)
   }
 
-  private func set(_ times: StatusResult.Times?, of file: FileID) {
+  func times(of file: FileStatus) -> StatusResult.Times {
+    let stamp = ProjectTimes.Stamp(time: file.modificationTime, size: file.size)
+    return table[file.id] ?? initialTimes(of: file.id, stamp, isDirectory: file.isDirectory) { "" }
+  }
+
+  func hasChanged(_ file: FileID) -> Bool { table[file] != nil }
+
+  func set(_ times: StatusResult.Times?, of file: FileID) {
     table[file] = times
     // Real timestamps are too coarse to show every change.
     for known in caches { known.cache?.remove(file) }

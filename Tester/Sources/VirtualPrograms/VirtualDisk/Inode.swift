@@ -63,6 +63,7 @@ final class Inode {
   var saved: Saved?
   var wasSynced = false
   var wasMoved = false
+  var wasMapped: Bool = false
   /// The descriptors that were open when a sync failed, and have not reported it.
   var uninformed: [OpenDescriptor] = []
 

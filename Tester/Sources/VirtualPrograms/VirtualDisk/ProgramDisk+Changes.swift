@@ -78,6 +78,7 @@ extension ProgramDisk {
     file.mapping = attempt { () throws(Errno) in
       Inode.Mapping(file: try RealFile(path), copy: try tree.undoStore.newFile(), time: now)
     }
+    file.wasMapped = true
     mapped.add(file)
     noticeMappedWrites(of: file, areKnown: true)
   }

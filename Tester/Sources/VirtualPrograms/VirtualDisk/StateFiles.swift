@@ -22,7 +22,7 @@ extension DiskHost {
     let path: String?
     switch call {
     case .write(let write): path = regularFile(write.fd, of: process)
-    case .ftruncate(let fd, _), .fallocate(let fd, _, _): path = regularFile(fd, of: process)
+    case .ftruncate(let fd, _), .fallocate(let fd, _, _), .mmap(let fd): path = regularFile(fd, of: process)
     case .sync(let fd?, _):
       let target = try? FileSystem.targetOfLink("/proc/\(process.id)/fd/\(fd)")
       path = target?.hasPrefix("/") == true ? target : nil
@@ -42,18 +42,30 @@ extension DiskHost {
       case .changeEntries(let names, _): names
       default: []
       }
-    return names.map { (name: FileCall.Path) -> String in
-      var path: String = path(name, of: process) ?? ""
-      if !path.hasPrefix("/") {
-        let link: String = "/proc/\(process.id)/" + (name.directory.map { "fd/\($0)" } ?? "cwd")
-        path = "\((try? FileSystem.targetOfLink(link)) ?? "")/\(path)"
+    return names.map { absoluteName($0, of: process) }
+  }
+
+  /// The file whose permissions or times a call changes, as the program sees it. Nil if it holds no state.
+  package func stateFile(of call: AttributeCall, in process: VirtualProcess) -> String? {
+    let path: String? =
+      switch call.target {
+      case .descriptor(let fd): try? FileSystem.targetOfLink("/proc/\(process.id)/fd/\(fd)")
+      case .path(let name, _): absoluteName(name, of: process)
       }
-      var parts: [Substring] = []
-      for part in path.split(separator: "/") where part != "." {
-        if part == ".." { _ = parts.popLast() } else { parts.append(part) }
-      }
-      return "/" + parts.joined(separator: "/")
+    return path.flatMap { $0.hasPrefix("/") && holdsState($0) && !$0.hasSuffix(" (deleted)") ? $0 : nil }
+  }
+
+  private func absoluteName(_ name: FileCall.Path, of process: VirtualProcess) -> String {
+    var path: String = path(name, of: process) ?? ""
+    if !path.hasPrefix("/") {
+      let link: String = "/proc/\(process.id)/" + (name.directory.map { "fd/\($0)" } ?? "cwd")
+      path = "\((try? FileSystem.targetOfLink(link)) ?? "")/\(path)"
     }
+    var parts: [Substring] = []
+    for part in path.split(separator: "/") where part != "." {
+      if part == ".." { _ = parts.popLast() } else { parts.append(part) }
+    }
+    return "/" + parts.joined(separator: "/")
   }
 
   package func holdsState(_ path: String) -> Bool {

@@ -328,7 +328,9 @@ extension TracedNodes {
     (self.recording, setup.blobs) = (recording, recording.blobs)
   }
 
-  package func play(_ playback: Playback) { (self.playback, setup.blobs) = (playback, playback.blobs) }
+  package func play(_ playback: Playback) {
+    (self.playback, setup.blobs, setup.isRestored) = (playback, playback.blobs, true)
+  }
 }
 
 // MARK: - Debugging

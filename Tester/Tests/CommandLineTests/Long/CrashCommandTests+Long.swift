@@ -29,6 +29,7 @@ extension CrashCommandTests {
       try expectEqual(test.folder.eddy("check store/latest").code, 1)
       let untorn = try test.crash(CrashCommandTests.replacing, "--disk-faults strict --exclude-faults tear")
       expectEqual(untorn.code, 0, "\(untorn.text)")
+      expectLacks(untorn.text, "warning")
     }
 
     @Test(arguments: ["echo saved", "printf saved", "echo saved >&2"])

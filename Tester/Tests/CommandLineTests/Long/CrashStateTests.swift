@@ -43,6 +43,13 @@ import Testing
         text.contains(/It lost (the|a) write .*`pages`, which is durable only after an [fm]sync/), "\(text)")
     }
 
+    @Test(arguments: ["lin-kv", "g-set"]) func theDaemonPassesAllStates(workload: String) throws {
+      let (code, text) = try folder.eddy(
+        "simulate -w \(workload) --bin eddy-node --node-count 1 --time-limit 1 --rate 10 --swarm")
+      expectEqual(code, 0, "\(text)")
+      expectContains(text, "crash states")
+    }
+
     @Test func tornStatesCanBeTakenOut() throws {
       let (code, text) = try simulate(
         "--swarm --skip-sites first-start --exclude-faults tear", bug: "barrier")

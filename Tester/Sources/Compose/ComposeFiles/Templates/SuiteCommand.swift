@@ -18,7 +18,7 @@ struct SuiteCommand {
     let words: [String] = head.split(whereSeparator: \.isWhitespace).map(String.init)
     service = !isOnHost && tail != nil && words.count == 1 && words[0].isPlainName ? words[0] : nil
     let line: String = service == nil ? text : tail ?? ""
-    guard !words.isEmpty, let parsed = CommandWords(line), let first = parsed.words.first else {
+    guard isOnHost || !words.isEmpty, let parsed = CommandWords(line), let first = parsed.words.first else {
       if isOnHost { throw Problem("\(flag) \(text.quoted): must be a command with balanced quotes") }
       throw Problem(
         "\(flag) \(text.quoted): must be 'COMMAND' or 'SERVICE: COMMAND' with balanced quotes, as in \(flag) 'pytest tests'"
@@ -27,7 +27,7 @@ struct SuiteCommand {
     self.flag = flag
     // Other commands run without a shell, which an image may lack.
     let isBuiltIn: Bool =
-      service == nil && ["source", ".", "exec", "exit", "time", "eval", "command"].contains(first)
+      service == nil && ["source", ".", ":", "exec", "exit", "time", "eval", "command"].contains(first)
     let needsShell =
       isBuiltIn || first.contains("=") || line.contains { ";&|<>$`*?~!(){}[]\\\n#".contains($0) }
     // A command from a terminal or a CI script may rely on Bash, as for `source`.

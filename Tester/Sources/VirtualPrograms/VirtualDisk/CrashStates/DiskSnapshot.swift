@@ -2,6 +2,7 @@ import CEddyVirtualProcess
 import EddyEventLoop
 import EddyProcess
 package import EddyRun
+import EddyVirtualKernel
 
 /// The files of a disk in one crash state, as a tree in a ``BlobFile``.
 package struct DiskSnapshot {
@@ -24,8 +25,6 @@ package struct DiskSnapshot {
   package struct File {
     package let content: BlobID
     fileprivate let isLink: Bool
-    /// Whether only its owner may read it.
-    package let isPrivate: Bool
   }
 
   private let root: BlobID
@@ -35,19 +34,38 @@ package struct DiskSnapshot {
 
   /// By their paths, which begin with a slash.
   package var files: [String: File] {
-    var (found, directories): ([String: File], [(String, BlobID)]) = ([:], [("", root)])
+    var found: [String: File] = [:]
+    for (path, entry) in allEntries where entry.kind != .directory && entry.content != 0 {
+      found[path] = File(content: entry.content, isLink: entry.kind == .symbolicLink)
+    }
+    return found
+  }
+
+  /// The files and directories that only their owner may read.
+  package var privatePaths: Set<String> {
+    Set(allEntries.filter { $0.entry.permissions & 0o044 == 0 }.map(\.path))
+  }
+
+  private var allEntries: [(path: String, entry: Entry)] {
+    var found: [(path: String, entry: Entry)] = []
+    var directories: [(String, BlobID)] = [("", root)]
     while let (path, id) = directories.popLast() {
       for (name, entry) in entries(of: id) {
-        if entry.kind == .directory {
-          directories.append(("\(path)/\(name)", entry.content))
-        } else if entry.content != 0 {
-          found["\(path)/\(name)"] = File(
-            content: entry.content, isLink: entry.kind == .symbolicLink,
-            isPrivate: entry.permissions & 0o044 == 0)
-        }
+        found.append(("\(path)/\(name)", entry))
+        if entry.kind == .directory { directories.append(("\(path)/\(name)", entry.content)) }
       }
     }
     return found
+  }
+
+  /// What ``SnapshotWriter/saveTimes()`` has saved.
+  func times(_ id: BlobID) -> [(path: String, times: StatusResult.Times)] {
+    let numbers: [Int] = blobs.numbers(of: id)
+    return stride(from: 0, to: numbers.count, by: 5).map {
+      var times = StatusResult.Times(numbers[$0 + 1])
+      (times.modification, times.change, times.birth) = (numbers[$0 + 2], numbers[$0 + 3], numbers[$0 + 4])
+      return (text(of: numbers[$0]), times)
+    }
   }
 
   /// The content of a file of any snapshot in the same ``BlobFile``, or the target of a link.
@@ -74,7 +92,9 @@ package struct DiskSnapshot {
 
   private func restore(_ id: BlobID, at directory: String, root: String) throws(Errno) {
     let wanted: [(name: String, entry: Entry)] = entries(of: id)
-    let existing: Set<String> = Set(try FileSystem.entries(of: directory))
+    // A name that is not UTF-8 is in no state. A run that changes it is inexact.
+    let existing: Set<String> = Set(
+      try FileSystem.entries(of: directory).filter { FileStatus("\(directory)/\($0)") != nil })
     for name in existing.subtracting(wanted.map(\.name)) { try FileSystem.removeTree("\(directory)/\(name)") }
     for (name, entry) in wanted {
       let path: String = "\(directory)/\(name)"

@@ -1,5 +1,6 @@
 import EddyEventLoop
 import EddyHistory
+import EddyProcess
 package import EddyRun
 import EddyTiming
 
@@ -36,16 +37,16 @@ extension ProgramDisk {
   /// The number of states that a crash can leave now.
   package func countStates() -> Int { changesAtRisk().states.count }
 
-  /// Saves the states that a crash can leave now. Returns each one's number, and the root of its ``DiskSnapshot``.
-  package func saveStates(_ scope: StateScope, into blobs: BlobFile) -> [SavedState] {
+  /// Saves the states that a crash can leave now.
+  package func saveStates(_ scope: StateScope, with times: FileTimes, into blobs: BlobFile) -> [SavedState] {
     let changes: UnsyncedChanges = changesAtRisk()
-    var writer = SnapshotWriter(of: tree, into: blobs)
+    var writer = SnapshotWriter(of: tree, with: times, into: blobs)
     var saved: [SavedState] = []
     attempt { () throws(Errno) in
       for (index, candidate) in changes.states.enumerated() where scope.contains(candidate) {
         let snapshot: BlobID = try writer.save(without: changes.lost(in: candidate.state))
         if !saved.contains(where: { $0.snapshot == snapshot }) {
-          saved.append(SavedState(number: index + 1, snapshot: snapshot))
+          saved.append(SavedState(number: index + 1, snapshot: snapshot, times: try writer.saveTimes()))
         }
       }
     }
@@ -97,8 +98,12 @@ extension ProgramDisk {
   }
 
   /// Replaces the files of a node that has not started yet.
-  package func restore(_ snapshot: DiskSnapshot) {
+  package func restore(_ state: SavedState, from blobs: BlobFile, with times: FileTimes) {
+    let snapshot = DiskSnapshot(state.snapshot, in: blobs)
     attempt { () throws(Errno) in try tree.restore(snapshot) }
+    for (path, own) in snapshot.times(state.times) {
+      if let file = FileStatus(tree.path + path) { times.set(own, of: file.id) }
+    }
     // The disk has been in use.
     _ = journal.add(at: now)
   }

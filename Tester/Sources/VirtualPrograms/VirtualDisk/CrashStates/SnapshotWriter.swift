@@ -1,10 +1,12 @@
 import EddyEventLoop
 import EddyProcess
 import EddyRun
+import EddyVirtualKernel
 
 /// Saves the states that a crash can leave at one moment. It changes neither the files nor the undo log.
 struct SnapshotWriter {
   private let tree: DiskTree
+  private let fileTimes: FileTimes
   private let blobs: BlobFile
   /// The directories as programs see them, and the IDs of names.
   private var listings: [ObjectIdentifier: [String: Inode]] = [:]
@@ -14,12 +16,16 @@ struct SnapshotWriter {
   /// Of the state that is being saved: what it loses, and the first path of each inode.
   private var lost: [ObjectIdentifier: UnsyncedChanges.Entry] = [:]
   private var paths: [ObjectIdentifier: String] = [:]
+  /// Of the state that was saved last: the directories, and the files that differ from those of a new run.
+  private var changed: [(path: String, inode: Inode)] = []
 
-  init(of tree: DiskTree, into blobs: BlobFile) { (self.tree, self.blobs) = (tree, blobs) }
+  init(of tree: DiskTree, with fileTimes: FileTimes, into blobs: BlobFile) {
+    (self.tree, self.fileTimes, self.blobs) = (tree, fileTimes, blobs)
+  }
 
   /// Returns the root of a ``DiskSnapshot`` that lacks these changes.
   mutating func save(without changes: UnsyncedChanges) throws(Errno) -> BlobID {
-    (lost, paths) = ([:], [:])
+    (lost, paths, changed) = ([:], [:], [])
     for entry in changes.entries where !entry.names.isEmpty || !entry.data.changes.isEmpty {
       lost[ObjectIdentifier(entry.inode)] = entry
     }
@@ -27,8 +33,23 @@ struct SnapshotWriter {
     return try save(directory: root, at: "", isMoved: false)
   }
 
+  /// Saves the timestamps of the last state, for ``DiskSnapshot/times(_:)``.
+  mutating func saveTimes() throws(Errno) -> BlobID {
+    var fields: [Int] = []
+    for (path, inode) in changed {
+      let times: StatusResult.Times = fileTimes.times(of: inode.status)
+      fields += [try id(of: path), times.access, times.modification, times.change, times.birth]
+    }
+    return try blobs.add(numbers: fields)
+  }
+
   private mutating func save(directory: Inode, at path: String, isMoved: Bool) throws(Errno) -> BlobID {
-    var children: [String: Inode] = listings[ObjectIdentifier(directory)] ?? tree.children(of: directory)
+    var children: [String: Inode]
+    if let known = listings[ObjectIdentifier(directory)] {
+      children = known
+    } else {
+      children = try tree.children(of: directory)
+    }
     listings[ObjectIdentifier(directory)] = children
     for change in (lost[ObjectIdentifier(directory)]?.names ?? []).reversed() {
       children[change.name] = change.old
@@ -45,8 +66,9 @@ struct SnapshotWriter {
       } else {
         entry.content = try content(of: inode)
         if let earlier { entry.hardLink = try id(of: earlier) }
-        entry.isOriginal = inode.lastChange == 0 && !isMoved
+        entry.isOriginal = inode.lastChange == 0 && !inode.wasMapped && !isMoved
       }
+      if !entry.isOriginal || fileTimes.hasChanged(inode.status.id) { changed.append((own, inode)) }
       fields += entry.fields
     }
     return try blobs.add(numbers: fields)

@@ -172,6 +172,9 @@ package enum FileCall {
 }
 
 extension Syscall {
+  /// Whether it is a rename that fails if the new name exists.
+  package var forbidsReplacing: Bool { number == .renameat2 && int(4) & RENAME_NOREPLACE != 0 }
+
   /// The pair of `dirfd` and `pathname` that begins at an argument.
   func path(at index: Int) -> FileCall.Path {
     FileCall.Path(address: arguments[index + 1], directory: int(index) == AT_FDCWD ? nil : int(index))

@@ -39,6 +39,7 @@ let FALLOC_FL_PUNCH_HOLE: Int32 = 0x2
 let FALLOC_FL_ZERO_RANGE: Int32 = 0x10
 
 // renameat2(2)
+let RENAME_NOREPLACE: Int32 = 0x1
 let RENAME_EXCHANGE: Int32 = 0x2
 
 // splice(2)

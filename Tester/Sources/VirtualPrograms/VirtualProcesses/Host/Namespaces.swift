@@ -10,7 +10,11 @@ final class Namespaces {
   /// The number of clocks. A process beyond them has one of its own, which costs calls.
   private static let clockCount: Int32 = 1 << 11
 
+  /// The process IDs of a saved state, as in a stale lock file, must not be in use.
+  private static let lastIDOfSavedState: Int = 30_000
+
   let number: Int
+  private let lastID: Int32
   private var world: eddy_world
   private var used: Int32 = 0
   private var free: [Int32] = []
@@ -29,11 +33,13 @@ final class Namespaces {
   ///   - hosts: The hosts of the cluster.
   ///   - isShared: Whether other nodes run in it too.
   ///   - directories: Those of a node without a root.
+  ///   - isRestored: Whether the node starts from a saved state.
   init?(
     node: Int, hosts: Hosts, roots: ServiceRoots? = nil, directories: NodeDirectories? = nil,
-    isShared: Bool = false
+    isShared: Bool = false, isRestored: Bool = false
   ) {
     number = node
+    lastID = Int32(clamping: isRestored ? Self.lastIDOfSavedState : node * Int(EDDY_IDS_PER_WORLD))
     self.isShared = isShared
     root = roots?.all[node]
     world = eddy_world()
@@ -56,7 +62,6 @@ final class Namespaces {
   private func begin(
     among hosts: Hosts, root: UnsafePointer<eddy_root>?, _ directories: NodeDirectories? = nil
   ) -> Int32 {
-    let lastID = Int32(clamping: number * Int(EDDY_IDS_PER_WORLD))
     let paths: [String] = directories.map { [$0.data, $0.working] } ?? []
     return withArgumentVector([hosts.hostName(of: number), hosts.file] + paths) { texts in
       var host = eddy_host(

@@ -64,6 +64,8 @@ struct FaultPoints {
   var pending: [Pending] = []
   var open: [OpenPoint] = []
   var hasCrashPoint: Bool = false
+  /// Whether a census has listed a change of permissions or times, which the disk does not count.
+  var hasChangedAttributes: Bool = false
   /// More of the ``recent`` calls.
   private(set) var steps: [(call: NamedCall, lastChange: Int)] = []
   private(set) var traps: [CallTrap] = []

@@ -13,6 +13,7 @@ extension StopHandler {
     guard request.states != .none else { return }
     points.open.append(FaultPoints.OpenPoint(thread: thread, call: call, request: request))
     let kind: CallKind = call.site.call.kind
+    if [.chmod, .utime].contains(kind), call.disk.contains(.touches) { points.hasChangedAttributes = true }
     let isFirst: Bool = exchange(&points.hasCrashPoint, with: true) == false && request.isOfCommand
     if kind == .exit || kind == .fsync || kind == .msync || call.disk.contains(.syncs) {
       reportCrashPoint(at: call, isEntering: true, .all, request)
@@ -38,10 +39,14 @@ extension StopHandler {
       point.stateCount = disk.countStates()
     } else if let blobs = setup.blobs {
       output.finishTurn()
-      point.states = disk.saveStates(request.states == .kills ? .onlyKill : scope, into: blobs)
+      point.states = disk.saveStates(
+        request.states == .kills ? .onlyKill : scope, with: fileTimes, into: blobs)
       if request.hasOutput { point.output = disk.save(output.commandOutput, into: blobs) }
     }
-    point.hasUsedDisk = !disk.activity.isUnused
+    point.hasUsedDisk = !disk.activity.isUnused || points.hasChangedAttributes
+    point.isInexact = disk.activity.isInexact
+    point.leavesProcesses =
+      call.site.call.kind == .exit && table.processes.count { table.sessions[$0.id] != nil } > 1
     var trapped: TrappedCall = call
     trapped.crashPoint = point
     report(trapped, to: [.crashPoint])

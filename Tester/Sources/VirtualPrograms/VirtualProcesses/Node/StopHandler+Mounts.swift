@@ -35,23 +35,32 @@ extension StopHandler {
     return isTransient ? nil : mounts.count
   }
 
-  /// Moves a directory that overlayfs has refused to rename. Returns the result of the call; nil if `EXDEV` stands.
-  ///
-  /// It stands between two mounts, and within an image, as in Docker.
-  func moveDirectory(_ call: Syscall, _ thread: VirtualThread) -> Int? {
+  /// Makes a rename that has failed with `EXDEV` only because of Eddy's mounts. Returns the result of the call; nil if the
+  /// error stands.
+  func retryRename(_ call: Syscall, _ thread: VirtualThread) -> Int? {
     guard let files = setup.roots?.all[node.number].files,
       let change = FileCall(call, host, thread.process), case .changeEntries(_, .rename) = change
     else { return nil }
     let names: [String] = host.absoluteNames(in: change, of: thread.process)
+    let mounts: [Int?] = names.map { name in files.mounts.lastIndex { name.path(below: $0.target) != nil } }
+    guard mounts[0] != mounts[1] else {
+      return moveDirectory(names, by: thread, isInImage: files.image != nil && mounts[0] == nil)
+    }
+    // The mounts of `eddy crash` are directories of the host, which may be on one file system.
+    let devices: [UInt64?] = mounts.map { $0.flatMap { FileStatus(files.mounts[$0].target)?.device } }
+    guard setup.crashesCommand, devices[0] == devices[1] else { return nil }
+    return disk?.rename(betweenMounts: call, by: thread, on: host)
+  }
+
+  /// Moves a directory that overlayfs has refused to rename. Within an image, the error stands, as in Docker.
+  private func moveDirectory(_ names: [String], by thread: VirtualThread, isInImage: Bool) -> Int? {
     let paths: [String] = names.compactMap {
       thread.hostPath(of: $0, from: nil, hasOwnRoot: true, followsLast: false)
     }
     guard paths.count == 2, let status = FileStatus(paths[0]), status.isDirectory,
       status.device == FileStatus(paths[1].parentPath + "/")?.device
     else { return nil }
-    let mounts: [Int?] = names.map { name in files.mounts.lastIndex { name.path(below: $0.target) != nil } }
-    guard mounts[0] == mounts[1] else { return nil }
-    guard files.image == nil || mounts[0] != nil else {
+    guard !isInImage else {
       kernel.warn(
         "\(node.name) could not rename the directory \(names[0]) (EXDEV), because it is part of the image, as in Docker",
         about: "rename \(names[0])")

@@ -16,6 +16,9 @@ extension StopHandler {
     !points.traps.isEmpty || table.delays?.wants(.call, at: scheduler.now) == true
   }
 
+  /// Whether this is a run of `eddy crash`, including the one that looks for the files that the command changes.
+  private var isInCommand: Bool { setup.crashesCommand || points.traps.contains(where: \.listsCommand) }
+
   /// Handles a thread that is about to make a call. Returns whether its turn is over; it then makes the call again later.
   func holdsAtCall(_ thread: VirtualThread) -> Bool {
     let isRepeated = thread.repeatsCall
@@ -125,7 +128,10 @@ extension StopHandler {
         ? FaultPoint(call: NamedCall(.exit)) : nil
     default: break
     }
+    if let point = attributePoint(of: call, thread) { return point }
     guard call.number.traits.usesDisk, let fileCall = FileCall(call, host, process) else { return nil }
+    // For a command, a mapping stands for the writes to it. It may be the only sign that the file changes.
+    if case .mmap = fileCall, !isInCommand { return nil }
     if let path = file(of: fileCall, in: process) {
       let names: [String] = host.absoluteNames(in: fileCall, of: process).map(siteName)
       let (file, target) = (names.first ?? siteName(path), names.dropFirst().first ?? "")
@@ -137,6 +143,17 @@ extension StopHandler {
     }
     guard call.number.isOutput, call.fd == 1 || call.fd == 2 else { return nil }
     return FaultPoint(call: NamedCall(call.fd == 1 && setup.stdout != .log ? .send : .log))
+  }
+
+  /// A change of permissions or times is a step of a command, but no site of a server.
+  private func attributePoint(of call: Syscall, _ thread: VirtualThread) -> FaultPoint? {
+    guard isInCommand, let change = AttributeCall(call, now: 0, host, thread.process),
+      let path = host.stateFile(of: change, in: thread.process)
+    else { return nil }
+    let kind: CallKind = change.access == nil && change.modification == nil ? .chmod : .utime
+    var point = FaultPoint(call: NamedCall(kind, file: siteName(path)), object: path)
+    point.disk = disk?.use(ofFileAt: path, by: thread) ?? []
+    return point
   }
 
   private func file(of call: FileCall, in process: VirtualProcess) -> String? {

@@ -289,11 +289,10 @@ extension StopHandler {
       takesTime ? kernel.takeFileTime(for: thread.process) : kernel.wallTime(of: thread.process)
     }
     guard updateTimes != nil || decision != .passThrough else { return run(thread) }
-    return step(thread, through: call, as: replacement) { result in
+    return step(thread, through: call, as: replacement) { given in
+      let result: Int = given == ErrorNumber.EXDEV.result ? retryRename(call, thread) ?? given : given
+      if result != given { Ptrace.setResult(result, of: thread.id) }
       updateTimes?(result)
-      if result == ErrorNumber.EXDEV.result, let moved = moveDirectory(call, thread) {
-        Ptrace.setResult(moved, of: thread.id)
-      }
       // Otherwise the thread may have waited, and a signal may be pending.
       if isFree { redirectStatusIfFrequent(call, thread) }
       // A file that is opened after close(1) takes the place of standard output.

@@ -75,9 +75,9 @@ extension TracedNode {
     case .outcome(.fillDisk(let end), _): disk?.fill(until: end)
     case .outcome(.stall(let end), let id):
       for thread in table.processes.flatMap(\.threads) where thread.id == id { thread.stallEnd = end }
-    case .restore(let snapshot, let earlier):
+    case .restore(let state, let earlier):
       guard let blobs = setup.blobs else { preconditionFailure("only a saved state can be restored") }
-      disk?.restore(DiskSnapshot(snapshot, in: blobs))
+      disk?.restore(state, from: blobs, with: handler.fileTimes)
       output.lastCommandOutput = earlier == 0 ? [] : blobs.bytes(of: earlier)
     case .inspect: inspect(after: nil)
     }

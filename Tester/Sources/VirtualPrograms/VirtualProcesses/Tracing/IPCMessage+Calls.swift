@@ -52,6 +52,7 @@ extension IPCMessage {
     }
     put(list: [call.crashPoint].compactMap(\.self)) { message, point in
       message.put((point.isEntering, point.stateCount, point.output, point.hasUsedDisk))
+      message.put((point.isInexact, point.leavesProcesses))
       message.put(list: point.states) { $0.put($1) }
     }
   }
@@ -60,6 +61,7 @@ extension IPCMessage {
     var point = CrashPoint(isEntering: false)
     (point.isEntering, point.stateCount, point.output, point.hasUsedDisk) = take(
       (Bool, Int, BlobID, Bool).self)
+    (point.isInexact, point.leavesProcesses) = take((Bool, Bool).self)
     point.states = takeList { $0.take(SavedState.self) }
     return point
   }

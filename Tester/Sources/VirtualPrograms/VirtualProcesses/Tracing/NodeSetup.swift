@@ -59,6 +59,8 @@ struct NodeSetup {
   var blobs: BlobFile?
   /// Whether the test is that of `eddy crash`.
   var crashesCommand: Bool = false
+  /// Whether the node starts from a saved state.
+  var isRestored: Bool = false
   var breakpoint: Breakpoint?
   var takesStacks: Bool = false
   var stdout = StandardOutput.messages

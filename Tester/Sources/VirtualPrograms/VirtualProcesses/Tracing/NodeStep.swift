@@ -75,7 +75,7 @@ struct NodeCommand {
     /// What happens to the call before which a trap has stopped a thread.
     case outcome(CallOutcome, thread: Int32)
     /// The disk gets a saved state before the first start, and the next test command gets the output from before the crash.
-    case restore(snapshot: BlobID, output: BlobID)
+    case restore(SavedState, output: BlobID)
     /// The run has come to the time of its breakpoint.
     case inspect
   }

@@ -75,7 +75,7 @@ package struct Playback {
     for (index, command) in commands.enumerated() {
       switch command.kind {
       case .order(.start) where stage == .crashed && restarts:
-        let restore = NodeCommand(kind: .restore(snapshot: crash.state.snapshot, output: crash.output))
+        let restore = NodeCommand(kind: .restore(crash.state, output: crash.output))
         step.steps = [
           NodeStep(node: 0, commands: settings.steps[0].commands + [restore] + commands[index...])
         ]

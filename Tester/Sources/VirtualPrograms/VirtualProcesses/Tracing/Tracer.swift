@@ -45,7 +45,8 @@ final class Tracer {
         sharesNamespaces
         ? shared
         : Namespaces(
-          node: number, hosts: setup.hosts, roots: roots, directories: setup.directories(of: number))
+          node: number, hosts: setup.hosts, roots: roots, directories: setup.directories(of: number),
+          isRestored: setup.isRestored)
       var setup = setup
       // Other nodes could send it a signal.
       if sharesNamespaces || namespaces == nil {

@@ -8,7 +8,7 @@ import EddyVirtualProcesses
 
 /// Runs the seeds of a batch. For a seed that stands for a saved state, only the recovery and the check run.
 ///
-/// A saved state has new inodes and times, so a failure counts only once a whole run has shown it too.
+/// A saved state has new inodes, so a failure counts only once a whole run has shown it too.
 struct StateCheck {
   let test: PreparedTest
   /// The failures that whole runs have shown.
@@ -30,10 +30,10 @@ struct StateCheck {
     case .unknown: if restored.run.testRecord.commands.last?.suspicion != nil { return restored }
     }
     var whole: SimulationOutcome = try runWhole(plan, settings)
-    if let failure = verdict.newFailures.first, whole.signatures.isEmpty {
+    if let failure = verdict.newFailures.first, whole.verdict().validity == .valid {
       let gap: String =
         "a saved copy of this crash state failed (\(failure.title)), but a whole run passed. "
-        + "The recovery may depend on file times, inode numbers, or files outside the simulated disk."
+        + "The recovery may depend on inode numbers, or on files outside the simulated disk."
       whole.add(Evidence.Item(.checker, "saved state", count: 0, need: .everyRun, gap: gap, cause: "differs"))
     }
     return whole

@@ -29,9 +29,17 @@ struct CrashPreparation {
     (request.isOfCommand, request.hasOutput) = (true, options.check != nil)
     (listing.options.census, settings.recording) = (request, recording)
     let outcome: SimulationOutcome = try test.runner.run(listing, settings)
-    try requireSuccess(of: outcome)
     let census: CallCensus = outcome.run.census
+    if let reason = census.inexactness { throw NothingToTest(reason: reason) }
+    try requireSuccess(of: outcome)
     try requireWholeRun(in: census)
+    if census.points.contains(where: \.crash.leavesProcesses),
+      try test.runner.countChangesWithBackground(for: listing, settings) > census.contentChangeCount
+    {
+      throw NothingToTest(
+        reason: "a process that the command starts changes files after it has exited. "
+          + "To crash that process too, add 'sleep 60' to the end of the command.")
+    }
     if options.check == nil, !test.runner.watchFiles(of: census, in: recording) {
       throw NothingToTest(
         reason: "the command changes no file that existed before it, so a crash cannot destroy one. "
@@ -46,6 +54,11 @@ struct CrashPreparation {
   }
 
   private func requireSuccess(of outcome: SimulationOutcome) throws {
+    if outcome.run.testRecord.commands.contains(where: { $0.isDriver && $0.failure == nil }),
+      !outcome.run.census.points.contains(where: { $0.kind == .exit })
+    {
+      throw NothingToTest(reason: "the command did not exit within an hour of virtual time.")
+    }
     if let failed = outcome.run.testRecord.commands.first(where: { $0.failure != nil }) {
       let subject: String =
         failed.isFinal ? "the check of --after" : failed.isDriver ? "the command" : "the command of --setup"
@@ -75,9 +88,6 @@ struct CrashPreparation {
         census.callsOffDisk.isEmpty
         ? "" : " New files in /tmp count as temporary, so use the working directory."
       throw NothingToTest(reason: "the command changes no file, so a crash cannot damage one.\(advice)")
-    }
-    guard census.points.contains(where: { $0.kind == .exit }) else {
-      throw NothingToTest(reason: "the command did not exit within an hour of virtual time.")
     }
   }
 }

@@ -104,9 +104,11 @@ extension Planner {
       warnings
       + given.flatMap { option in
         let isDecidedByFlags = option.name == PlanOption.partitions.name && request.has(.nemesis)
+        // Like a swarm, `eddy crash` chooses the fault of each seed.
+        let limitsCrashes: Bool = option.name == PlanOption.excludeFaults.name && request.project.crash != nil
         return PlanOption.warnings(
           on: [option], in: plan,
-          isDrawn: request.isDrawn && !isDecidedByFlags || limitsChosenDelays(option))
+          isDrawn: request.isDrawn && !isDecidedByFlags || limitsChosenDelays(option) || limitsCrashes)
       }
     // A swarm can draw the number of nodes.
     if request.isDrawn, !request.has(.nemesis), plan.options.nodes.count == 1,

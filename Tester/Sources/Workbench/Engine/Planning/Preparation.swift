@@ -151,6 +151,7 @@ package struct Preparation {
       (settings.keptData, settings.willStartAgain) = (nil, nil)
       settings.recording = plan.options.census?.states == .all ? recording : nil
       let outcome: SimulationOutcome = try test.runner.run(plan, settings)
+      if let reason = outcome.run.census.inexactness { throw NothingToTest(reason: reason) }
       return outcome.verdict(known: test.knownFailures).validity == .invalid ? nil : outcome.run.census
     }
     (test.planner.sites, test.recording) = (sites, recording)

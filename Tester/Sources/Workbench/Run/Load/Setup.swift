@@ -23,6 +23,8 @@ struct Setup {
   private var awaited: [Int: Int] = [:]
   /// The nodes that a fault has killed, and that have yet to start again.
   private var down: Set<Int> = []
+  /// The nodes that have ever answered `init`.
+  private var initialized: Set<Int> = []
 
   init(request: Request?) { self.request = request }
 
@@ -46,16 +48,15 @@ struct Setup {
   }
 
   /// Sends a node `init` from a new client.
-  ///
-  /// - Parameter isRestart: Whether the node was killed before. Then `init` says so in a field of Eddy's own: a
-  ///   node without a disk has lost what it promised.
-  mutating func initialize(_ node: Int, isRestart: Bool = false, in context: inout RunContext) {
+  mutating func initialize(_ node: Int, in context: inout RunContext) {
     down.remove(node)
     let names = context.options.nodes
     let policy = context.policy
+    let isRestart: Bool = initialized.contains(node)
     let request = Request("init") {
       $0.field("node_id", names[node])
       $0.field("node_ids") { $0.value(names) }
+      // A node without a disk has lost what it promised. One that has never answered has promised nothing.
       if isRestart { $0.field("restarted", true) }
       if let timeout = policy.electionTimeout { $0.field("election_timeout_ms", timeout) }
       if let count = policy.snapshotEntries { $0.field("snapshot_entries", count) }
@@ -85,6 +86,7 @@ struct Setup {
         node: context.options.nodes[node])
     }
     awaited[node] = nil
+    initialized.insert(node)
     askQueued(in: &context)
     if awaited.isEmpty, down.isEmpty, step == .initialize, self.request != nil {
       step = .setUp

@@ -20,7 +20,7 @@ extension WorkloadDriver {
         run.context.schedule(.endOfGrace(node: node), at: run.now + Fault.gracePeriod), false
       )
     } else if order == .start {
-      setup.initialize(node, isRestart: true, in: &run.context)
+      setup.initialize(node, in: &run.context)
       if run.faults.isPaused(node) { run.carryOut(.pause, on: node) }
       run.planFaults(afterRestartOf: node)
     }

@@ -11,12 +11,24 @@ struct ChangedPaths {
 
   /// By the directory within which renames must work: the paths, each with the nearest directory above it that exists.
   private var groups: [String: [(path: String, directory: String)]] = [:]
+  /// The temporary directories that go on the disk.
+  private var keptDirectories: Set<String> = []
   /// Whether the commands leave files that are not on the disk, and that a saved state therefore lacks.
   private(set) var leavesOtherFiles: Bool = false
 
   /// - Parameter homes: The real paths of the home directory and the working directory.
   init(_ calls: [NamedCall], homes: [String]) {
     let removed: Set<String> = Set(calls.filter { [.unlink, .rename].contains($0.kind) }.map(\.file))
+    // A temporary file that is renamed into place takes its unsynced data along.
+    for call in calls where call.kind == .rename {
+      let (from, to): (String, String) = (
+        Self.existingDirectory(above: call.file), Self.existingDirectory(above: call.target)
+      )
+      guard Self.temporaryDirectories.contains(from), from != to,
+        FileStatus(from)?.device == FileStatus(to)?.device
+      else { continue }
+      keptDirectories.insert(from)
+    }
     for call in calls where call.kind.isOfFile && call.kind != .fsync && call.kind != .msync {
       // Such a call fails, as those of `mkdir -p` do.
       if call.kind == .mkdir, Paths.isFolder(call.file) { continue }
@@ -46,7 +58,9 @@ struct ChangedPaths {
   private mutating func add(_ path: String, homes: [String]) -> Bool {
     let directory: String = Self.existingDirectory(above: path)
     let home: String? = homes.first { $0 != "/" && directory.path(below: $0) != nil }
-    let isTemporary: Bool = Self.temporaryDirectories.contains(directory) && FileStatus(path) == nil
+    let isTemporary: Bool =
+      Self.temporaryDirectories.contains(directory) && !keptDirectories.contains(directory)
+      && FileStatus(path) == nil
     let isOfKernel: Bool = Self.kernelDirectories.contains { path.path(below: $0) != nil }
     guard directory != "/", !isOfKernel, home != nil || !isTemporary else { return false }
     groups[home ?? directory, default: []].append((path, directory))

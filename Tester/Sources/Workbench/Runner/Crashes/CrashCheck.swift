@@ -15,7 +15,10 @@ struct CrashCheck {
   let volumes: String
 
   func conclude(_ record: inout TestRecord, at now: Instant) {
-    if let rule { return record.commands.append(rule.check(at: now, content: contents())) }
+    if let rule {
+      let saved: [String: DiskSnapshot.File] = playback?.snapshot.files ?? [:]
+      return record.commands.append(rule.check(at: now, saved: saved) { content(of: $0, among: saved) })
+    }
     guard let index = record.commands.lastIndex(where: \.isFinal),
       let failure = record.commands[index].failure,
       record.commands.contains(where: { $0.isDriver && $0.ending == .killed })
@@ -27,18 +30,13 @@ struct CrashCheck {
       name: "failed-check", detail: "", story: story, messages: [])
   }
 
-  /// A function that returns the bytes of a file or the target of a link; nil if it is missing.
-  private func contents() -> (_ path: String) -> [UInt8]? {
-    if let snapshot = playback?.snapshot {
-      let files: [String: DiskSnapshot.File] = snapshot.files
-      return { files[$0].map(snapshot.bytes) }
-    }
-    return { (path: String) -> [UInt8]? in
-      switch FileStatus(volumes + path)?.kind {
-      case .symbolicLink: try? FileSystem.targetOfLink(bytes: Array((volumes + path).utf8))
-      case .regular: (try? RealFile(volumes + path)).map { $0.read(0..<$0.size) }
-      default: nil
-      }
+  /// The bytes of a file or the target of a link; nil if it is missing.
+  private func content(of path: String, among saved: [String: DiskSnapshot.File]) -> [UInt8]? {
+    if let playback { return saved[path].map(playback.snapshot.bytes) }
+    return switch FileStatus(volumes + path)?.kind {
+    case .symbolicLink: try? FileSystem.targetOfLink(bytes: Array((volumes + path).utf8))
+    case .regular: (try? RealFile(volumes + path)).map { $0.read(0..<$0.size) }
+    default: nil
     }
   }
 }

@@ -26,6 +26,7 @@ struct FileRule {
   private let snapshot: DiskSnapshot
   private let workingDirectory: String
   private var files: [String: Watched] = [:]
+  private let privatePaths: Set<String>
 
   var isEmpty: Bool { files.isEmpty }
 
@@ -38,6 +39,7 @@ struct FileRule {
     ignored: [String]
   ) {
     (snapshot, self.workingDirectory) = (steps[0].files, workingDirectory)
+    privatePaths = snapshot.privatePaths.union(steps[steps.count - 1].files.privatePaths)
     var earlier: [String: DiskSnapshot.File] = snapshot.files
     for (path, new) in steps[steps.count - 1].files.files {
       guard let old = earlier[path], !isIgnored(path, by: ignored + Self.cacheDirectories) else { continue }
@@ -73,13 +75,18 @@ struct FileRule {
     }
   }
 
-  /// - Parameter content: Returns the bytes of a file or the target of a link after the crash; nil if it is missing.
+  /// - Parameters:
+  ///   - saved: The files after the crash, if they are a saved state. Most are then known to be whole without reading them.
+  ///   - content: Returns the bytes of a file or the target of a link after the crash; nil if it is missing.
   /// - Returns: The record of the check, as that of a final test command.
-  func check(at now: Instant, content: (_ path: String) -> [UInt8]?) -> CommandRun {
+  func check(at now: Instant, saved: [String: DiskSnapshot.File], content: (_ path: String) -> [UInt8]?)
+    -> CommandRun
+  {
     var run = CommandRun(node: 0, name: "eventually_files", start: now)
     (run.end, run.ending) = (now, .exited(code: 0))
     var destroyed: [(path: String, file: Watched, left: [UInt8]?)] = []
     for (path, file) in files.sorted(by: { $0.key < $1.key }) {
+      if let id = saved[path]?.content, id == file.old.content || id == file.new.content { continue }
       let left: [UInt8]? = content(path)
       if let left, isWhole(left, of: file) { continue }
       if left == nil || file.isReplaced || file.wasTruncated {
@@ -93,7 +100,7 @@ struct FileRule {
     run.suspicion = nil
     run.finding = CommandRun.Finding(
       name: Self.failureName, detail: "a file that is \(file.isReplaced ? "replaced" : "rewritten in place")",
-      story: story(of: name(of: path), file, left: left, others: others), messages: [])
+      story: story(of: path, file, left: left, others: others), messages: [])
     return run
   }
 
@@ -110,6 +117,13 @@ struct FileRule {
     path.path(below: RootFolder(workingDirectory).path).map { String($0.dropFirst()) } ?? path
   }
 
+  /// Reports are shared, and a file that only its owner may read may hold secrets. A private directory around the whole
+  /// project is no sign of that.
+  private func isPrivate(_ path: String) -> Bool {
+    sequence(first: path, next: \.parentPath).prefix { $0 != "/" && workingDirectory.path(below: $0) == nil }
+      .contains { privatePaths.contains($0) || FileStatus($0).map { $0.permissions & 0o044 == 0 } == true }
+  }
+
   private func doubt(about path: String) -> CommandRun.Finding {
     let story: String =
       "a crash can leave \(name(of: path).visible(limit: 200)) partly overwritten. A database may repair that when it is opened, "
@@ -117,7 +131,7 @@ struct FileRule {
     return CommandRun.Finding(name: "overwritten-file", detail: "", story: story, messages: [])
   }
 
-  private func story(of name: String, _ file: Watched, left: [UInt8]?, others: [String]) -> String {
+  private func story(of path: String, _ file: Watched, left: [UInt8]?, others: [String]) -> String {
     let (old, new): ([UInt8], [UInt8]) = (snapshot.bytes(of: file.old), snapshot.bytes(of: file.new))
     let difference: Int = zip(left ?? [], new).prefix(while: ==).count
     let start: Int = max(0, difference - 20)
@@ -125,13 +139,12 @@ struct FileRule {
       guard let bytes, !bytes.isEmpty else { return bytes == nil ? "missing" : "empty" }
       let size: String = bytes.count.counted("byte")
       if bytes.allSatisfy({ $0 == 0 }) { return "\(size), all zeros" }
-      // Reports are shared, and a file that only its owner may read may hold secrets.
-      guard !file.old.isPrivate, !file.new.isPrivate, bytes.count > start else { return size }
+      guard !isPrivate(path), bytes.count > start else { return size }
       let whole: String = String(decoding: bytes[start...].prefix(1_000), as: UTF8.self).masked
       let text: String = String(whole.prefix(50)).debugDescription
       return "\(size), \(start > 0 ? "from byte \(start.grouped) " : "")\(text)\(whole.count > 50 ? "…" : "")"
     }
-    let shown: String = name.visible(limit: 200)
+    let shown: String = name(of: path).visible(limit: 200)
     let rest: String =
       others.isEmpty
       ? "" : " It also destroyed \(others.map { $0.visible(limit: 100) }.enumerated(limit: 3))."

@@ -55,6 +55,23 @@ extension Runner {
     return !paths.leavesOtherFiles
   }
 
+  /// Lists the command of `eddy crash` again, and gives the processes that it leaves a minute to go on.
+  package func countChangesWithBackground(for listing: SimulationPlan, _ settings: RunSettings)
+    throws(Problem) -> Int
+  {
+    guard case .compose(var project, let programs) = target else { return 0 }
+    let commands: [TestTemplate.Command] = project.test.composition.templates[0].commands
+    for (index, command) in commands.enumerated() where command.kind == .singletonDriver {
+      project.test.composition.templates[0].commands[index].arguments =
+        ["/bin/sh", "-c", #""$@"; sleep 60"#, "sh"] + command.arguments
+    }
+    var (plan, settings): (SimulationPlan, RunSettings) = (listing, settings)
+    plan.options.census?.states = .none
+    settings.recording = nil
+    let runner = ProgramRunner(.compose(project, programs), programs, deadline: deadline)
+    return try runner.run(plan, settings)?.run.census.contentChangeCount ?? 0
+  }
+
   /// Makes each later run end with the ``FileRule``. Returns whether the rule has any file to check.
   package func watchFiles(of census: CallCensus, in recording: NodeRecording) -> Bool {
     guard case .compose(var project, let programs) = target else { return false }

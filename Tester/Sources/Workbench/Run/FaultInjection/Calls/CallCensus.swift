@@ -40,6 +40,19 @@ package struct CallCensus: Sendable {
   private var lastVisits: [Int32: Int] = [:]
   private var indices: [CallSite: Int] = [:]
 
+  /// Why the saved states cannot be trusted; nil if they can.
+  package var inexactness: String? {
+    guard points.contains(where: \.crash.isInexact) else { return nil }
+    return
+      "Eddy cannot follow each change of the files. Their names must be UTF-8 and differ by more than Unicode "
+      + "normalization, and the host needs free space."
+  }
+
+  /// The number of calls that change the content of a file.
+  package var contentChangeCount: Int {
+    visits.count { [.write, .truncate, .rename].contains(sites[$0.site].call.kind) }
+  }
+
   mutating func add(
     _ call: TrappedCall, of node: Int, at time: Instant, isInSetup: Bool, isOpen: Bool, isAfterCrash: Bool
   ) {
@@ -58,6 +71,10 @@ package struct CallCensus: Sendable {
       Visit(
         site: index, node: node, time: time, disk: call.disk, isInSetup: isInSetup, isOpen: isOpen,
         isAfterCrash: isAfterCrash, placeInRequest: place))
+  }
+
+  func isLastCallInSetup(of call: TrappedCall) -> Bool {
+    lastVisits[call.thread].map { visits[$0].isInSetup } ?? false
   }
 
   /// Adds a crash point at the last call of a thread.

@@ -1,6 +1,8 @@
 /// A family of system calls at which a fault can start, as named in `--fault`.
 package enum CallKind: String, CaseIterable, Sendable, BitwiseCopyable {
   case open, write, truncate, fsync, msync, rename, link, unlink, mkdir, connect, send, log, lock, exit
+  /// Only the command of `eddy crash` stops at these.
+  case chmod, utime
 
   package var isOfFile: Bool { ![.connect, .send, .log, .lock, .exit].contains(self) }
 }

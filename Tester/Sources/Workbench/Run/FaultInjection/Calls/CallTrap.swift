@@ -76,11 +76,12 @@ package struct CallTrap: Equatable, Sendable {
 
   /// Whether it may select the exit of a test command, which is no call for other traps and for delays.
   package var watchesExits: Bool {
-    switch selection {
-    case .matching(let pattern): pattern.call.kind == .exit
-    case .sites(let request): request.isOfCommand
-    case .random: false
-    }
+    if case .matching(let pattern) = selection { pattern.call.kind == .exit } else { listsCommand }
+  }
+
+  /// Whether it is the census of the command of `eddy crash`.
+  package var listsCommand: Bool {
+    if case .sites(let request) = selection { request.isOfCommand } else { false }
   }
 
   /// Whether the trap selects a visit of a point, counted from 1. Visits of other points do not change the answer.

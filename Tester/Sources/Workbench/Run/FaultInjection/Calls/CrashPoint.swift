@@ -8,11 +8,15 @@ package struct SavedState: Equatable, Sendable, BitwiseCopyable {
   package static let nothing: Int = 2
 
   /// As in `--fault 'on fsync#1: power-loss it, state 4'`.
-  package let number: Int
+  package var number: Int
   /// Equal files give equal IDs.
   package let snapshot: BlobID
+  /// The timestamps of the files.
+  package let times: BlobID
 
-  package init(number: Int, snapshot: BlobID) { (self.number, self.snapshot) = (number, snapshot) }
+  package init(number: Int, snapshot: BlobID, times: BlobID) {
+    (self.number, self.snapshot, self.times) = (number, snapshot, times)
+  }
 }
 
 /// A moment at which a node can crash: just before one of its calls, or just after it.
@@ -26,6 +30,10 @@ package struct CrashPoint: Sendable {
   package var output: BlobID = 0
   /// Whether the disk has any change.
   package var hasUsedDisk: Bool = false
+  /// Whether the disk has missed a change, or could not save a state.
+  package var isInexact: Bool = false
+  /// At the exit of a command: whether processes that it has started still run.
+  package var leavesProcesses: Bool = false
 
   package init(isEntering: Bool) { self.isEntering = isEntering }
 }

@@ -25,6 +25,8 @@ struct StateList {
 
   private struct Identity: Hashable {
     let snapshot, output: BlobID
+    /// Only of a kill. A power loss keeps the times of the writes that it loses, so each of its states would be new.
+    var times: BlobID = 0
     let effectCount: Int
   }
 
@@ -59,9 +61,12 @@ struct StateList {
         where (state.number == SavedState.everything) == isKill
           && isIncluded(list.sites[site], point.crash, state)
         {
-          let identity = Identity(
+          let files = Identity(
             snapshot: state.snapshot, output: point.crash.output, effectCount: point.effectCount)
-          guard known.insert(identity).inserted else { continue }
+          var timed: Identity = files
+          if isKill, isOfCommand { timed.times = state.times }
+          guard known.insert(timed).inserted else { continue }
+          known.insert(files)
           let kind = Kind(
             site: site, isEntering: point.crash.isEntering, number: state.number,
             placeInRequest: census.visits[point.visit].placeInRequest)
@@ -78,10 +83,10 @@ struct StateList {
       for number in [SavedState.everything, SavedState.nothing]
       where !kinds.keys.contains(where: { $0.site == site && !$0.isEntering && $0.number == number }) {
         // A point lists only distinct states.
-        guard let same = census.points[index].crash.states.last(where: { $0.number <= number }) else {
+        guard var state = census.points[index].crash.states.last(where: { $0.number <= number }) else {
           continue
         }
-        let state = SavedState(number: number, snapshot: same.snapshot)
+        state.number = number
         guard isIncluded(own, census.points[index].crash, state) else { continue }
         let kind = Kind(site: site, isEntering: false, number: number, placeInRequest: 0)
         kinds[kind] = [Entry(site: site, point: index, state: state)]

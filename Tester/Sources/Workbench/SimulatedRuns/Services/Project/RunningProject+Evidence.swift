@@ -150,7 +150,9 @@ extension RunningProject {
     else { return }
     if !totals.isEmpty {
       addNote(.note(.testTotals, "Tests: \(totals.enumerated(limit: 3))."))
-    } else if !hasAssertions, CheckerRegistry.checker(options) is NoChecker {
+    } else if !hasAssertions, CheckerRegistry.checker(options) is NoChecker,
+      test.composition.hostCommand?.crash == nil
+    {
       addNote(
         .note(.testTotals, "Eddy knows only the exit \(passed.count == 1 ? "code" : "codes") of the test."))
     }
