@@ -13,7 +13,7 @@ package enum FileOrigin {
   case copy(String, of: String)
   /// The place for changes to a file that Eddy adds, such as /etc/hosts.
   case added(String, text: String)
-  /// An empty file that Eddy has created to mount another on it, by its ``stamp(of:)``.
+  /// An empty file or directory that Eddy has created to mount another on it, by its ``stamp(of:)``.
   case mountPoint(stamp: String)
 
   private static let start = "/@work/start"

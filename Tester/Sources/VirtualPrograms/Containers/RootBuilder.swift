@@ -226,6 +226,9 @@ extension RootBuilder {
     try FileSystem.makeDirectories(place)
     var copy = PartialCopy(of: original, at: place, changed: changed)
     try copy.make()
+    for case let status? in copy.mountPoints.map({ FileStatus(place + $0) }) {
+      try FileOrigin.mountPoint(stamp: FileOrigin.stamp(of: status)).record(on: stage)
+    }
     try FileOrigin.copy(place, of: hostPath(of: target)).record(on: stage)
     try Errno.check(eddy_mount_bind(place, root.path + target))
     for path in copy.mountPoints { try bind(original + path, at: target + path) }

@@ -25,10 +25,13 @@ extension ProgramDisk {
   }
 
   /// Makes a rename that Linux has refused, because its directories are on different mounts of the disk. Returns the
-  /// result of the call; nil if one of them is not on the disk.
+  /// result of the call; nil if one of them is not on the disk, or is read-only.
   package func rename(betweenMounts call: Syscall, by thread: VirtualThread, on host: any DiskHost) -> Int? {
     let paths: [String] = DiskSyscall(call: call, disk: self, host: host, thread: thread).renamedPaths
-    guard paths.count == 2 else { return nil }
+    // The tracer has rights that the command may lack.
+    guard paths.count == 2,
+      paths.allSatisfy({ FileStatus($0.parentPath).map { $0.permissions & 0o200 != 0 } == true })
+    else { return nil }
     do throws(Errno) {
       if call.forbidsReplacing, FileStatus(paths[1]) != nil { throw .fileExists }
       try FileSystem.rename(paths[0], to: paths[1])

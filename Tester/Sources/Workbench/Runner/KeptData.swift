@@ -79,7 +79,9 @@ package final class KeptData {
       let entries = try? FileSystem.entries(of: "\(root)/\(parent)")
       if entries == nil { summary.failed.append(parent) }
       // A server may need the empty directories of its volume.
-      if entries == [], Self.isInVolume(parent), let status = FileStatus("\(root)/\(parent)") {
+      if entries == [], Self.isInVolume(parent), let status = FileStatus("\(root)/\(parent)"),
+        !originals.isMountPoint(status)
+      {
         found.append((parent, status))
       }
       for entry in entries ?? [] {

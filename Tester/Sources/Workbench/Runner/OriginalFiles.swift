@@ -46,13 +46,13 @@ struct OriginalFiles {
     }
   }
 
+  func isMountPoint(_ status: FileStatus) -> Bool { mountPoints.contains(FileOrigin.stamp(of: status)) }
+
   /// For a regular file or a symbolic link.
   mutating func content(of path: String, _ status: FileStatus) -> Content {
     if let known = contents[status.id] { return known }
     // A new empty file has nothing to reveal, and may be what a power loss has left.
-    guard status.size > 0 else {
-      return mountPoints.contains(FileOrigin.stamp(of: status)) ? .original : .written
-    }
+    guard status.size > 0 else { return isMountPoint(status) ? .original : .written }
     guard let sources = displaced[status.size], let digest = Self.digest(of: path) else { return .written }
     if digests[status.size] == nil { digests[status.size] = Set(sources.compactMap(Self.digest)) }
     return digests[status.size]?.contains(digest) == true ? .original : .written
@@ -67,6 +67,7 @@ struct OriginalFiles {
     guard let original = FileStatus(source) else { return }
     let status: FileStatus? = place.flatMap { FileStatus($0) }
     if original.isDirectory {
+      guard status.map(isMountPoint) != true else { return }
       let directory: String? = status?.isDirectory == true ? place : nil
       let isComplete: Bool = isComplete || directory.map(FileOrigin.isOpaque) ?? true
       for name in (try? FileSystem.entries(of: isComplete ? source : directory ?? source)) ?? [] {

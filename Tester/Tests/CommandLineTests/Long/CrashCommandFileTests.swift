@@ -32,7 +32,10 @@ import Testing
       _ = try expect(1, "python3 flip.py", #"--after 'test $(tr -cd b < pair | wc -c) != 1'"#)
     }
 
-    @Test(arguments: [("touch stamp; cp notes built", 1), ("cp notes built; sync built .; touch stamp", 0)])
+    @Test(arguments: [
+      ("touch stamp; cp notes built", 1), ("cp notes built; touch stamp", 1),
+      ("cp notes built; sync built .; touch stamp", 0),
+    ])
     func aCheckSeesTheTimesOfFiles(command: String, expected: Int32) throws {
       try test.folder.shell("echo stale > built; touch -d 2001-01-01 stamp; touch -d 2002-01-01 notes")
       _ = try expect(expected, command, "--after 'test notes -nt stamp || cmp notes built'")
@@ -48,12 +51,21 @@ import Testing
       let command = "\(CrashCommandTests.durable); (sleep 1; echo late > notes) > /dev/null 2>&1 &"
       try expectContains(expect(2, command), "after it has exited")
       _ = try expect(1, "\(command) sleep 60")
+      _ = try expect(2, "\(CrashCommandTests.durable); (sleep 1; rm notes) > /dev/null 2>&1 &")
       _ = try expect(0, "sleep 99 > /dev/null 2>&1 & \(CrashCommandTests.durable)")
     }
 
     @Test func hardLinksStayOneFile() throws {
       try test.folder.shell("ln notes other")
       _ = try expect(1, "echo new > notes", "--after 'test -s other'")
+      try test.folder.shell("mkdir a b; echo old > a/f; ln a/f b/f")
+      _ = try expect(1, "echo new > a/f", "--after 'test -s b/f'")
+    }
+
+    @Test func theResultsDoNotNameUntouchedDirectories() throws {
+      try test.folder.shell("mkdir unrelated; touch unrelated/{1..400}")
+      _ = try expect(1, "echo new > notes")
+      try expectLacks(test.folder.shell("find store/").text, "unrelated")
     }
 
     @Test(arguments: ["$(mktemp)", "$HOME/tmp"])

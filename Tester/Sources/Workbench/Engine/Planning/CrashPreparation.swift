@@ -34,7 +34,7 @@ struct CrashPreparation {
     try requireSuccess(of: outcome)
     try requireWholeRun(in: census)
     if census.points.contains(where: \.crash.leavesProcesses),
-      try test.runner.countChangesWithBackground(for: listing, settings) > census.contentChangeCount
+      try test.runner.countChangesWithBackground(for: listing, settings) > census.changeCount
     {
       throw NothingToTest(
         reason: "a process that the command starts changes files after it has exited. "

@@ -16,8 +16,9 @@ struct ChangedPaths {
   /// Whether the commands leave files that are not on the disk, and that a saved state therefore lacks.
   private(set) var leavesOtherFiles: Bool = false
 
-  /// - Parameter homes: The real paths of the home directory and the working directory.
-  init(_ calls: [NamedCall], homes: [String]) {
+  /// The paths of the directories are real ones.
+  init(_ calls: [NamedCall], in workingDirectory: String, home: String?) {
+    let homes: [String] = [home, workingDirectory].compactMap(\.self).sorted()
     let removed: Set<String> = Set(calls.filter { [.unlink, .rename].contains($0.kind) }.map(\.file))
     // A temporary file that is renamed into place takes its unsynced data along.
     for call in calls where call.kind == .rename {
@@ -36,6 +37,19 @@ struct ChangedPaths {
         let isOnDisk: Bool = Self.realPaths(of: name).map { add($0, homes: homes) }.contains(true)
         if !isOnDisk, call.kind != .unlink, !removed.contains(name) { leavesOtherFiles = true }
       }
+    }
+    addHardLinks(below: workingDirectory, homes: homes)
+  }
+
+  /// The other names of a changed file must change with it.
+  private mutating func addHardLinks(below directory: String, homes: [String]) {
+    let linked: Set<FileID> = Set(
+      groups.values.joined().compactMap { FileStatus($0.path) }.filter { $0.isRegular && $0.links > 1 }.map(
+        \.id))
+    guard !linked.isEmpty else { return }
+    for (path, status) in FileSystem.files(below: directory, limit: .max, skips: { _, _ in false }).files
+    where linked.contains(status.id) {
+      _ = add(path, homes: homes)
     }
   }
 

@@ -49,7 +49,7 @@ extension Runner {
     let home: String? = program.environment.first { $0.hasPrefix("HOME=") }.map { String($0.dropFirst(5)) }
     let paths = ChangedPaths(
       outcome?.run.census.sites.map(\.call) ?? [],
-      homes: [home, program.workingDirectory].compactMap { $0.flatMap(Paths.real) }.sorted())
+      in: Paths.real(program.workingDirectory) ?? program.workingDirectory, home: home.flatMap(Paths.real))
     project.test.composition.services[0].files.mounts = paths.mounts
     target = .compose(project, programs)
     return !paths.leavesOtherFiles
@@ -69,7 +69,7 @@ extension Runner {
     plan.options.census?.states = .none
     settings.recording = nil
     let runner = ProgramRunner(.compose(project, programs), programs, deadline: deadline)
-    return try runner.run(plan, settings)?.run.census.contentChangeCount ?? 0
+    return try runner.run(plan, settings)?.run.census.changeCount ?? 0
   }
 
   /// Makes each later run end with the ``FileRule``. Returns whether the rule has any file to check.

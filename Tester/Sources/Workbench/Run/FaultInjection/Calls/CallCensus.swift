@@ -48,10 +48,8 @@ package struct CallCensus: Sendable {
       + "normalization, and the host needs free space."
   }
 
-  /// The number of calls that change the content of a file.
-  package var contentChangeCount: Int {
-    visits.count { [.write, .truncate, .rename].contains(sites[$0.site].call.kind) }
-  }
+  /// The number of calls that change files.
+  package var changeCount: Int { visits.count { sites[$0.site].call.kind.isOfFile } }
 
   mutating func add(
     _ call: TrappedCall, of node: Int, at time: Instant, isInSetup: Bool, isOpen: Bool, isAfterCrash: Bool

@@ -25,8 +25,6 @@ struct StateList {
 
   private struct Identity: Hashable {
     let snapshot, output: BlobID
-    /// Only of a kill. A power loss keeps the times of the writes that it loses, so each of its states would be new.
-    var times: BlobID = 0
     let effectCount: Int
   }
 
@@ -51,6 +49,13 @@ struct StateList {
     let census: CallCensus = list.census
     var sites: [Int: Int] = [:]
     for (index, site) in list.sites.enumerated() { for visit in site.visits { sites[visit] = index } }
+    // A step of a command that changes only the times of files, as `touch` does, makes all later states new.
+    var touches: [Int] = [0]
+    for (earlier, later) in zip(census.points, census.points.dropFirst()) {
+      let (old, new): (SavedState?, SavedState?) = (earlier.crash.states.first, later.crash.states.first)
+      let isTouch: Bool = isOfCommand && old?.snapshot == new?.snapshot && old?.times != new?.times
+      touches.append(touches[touches.count - 1] + (isTouch ? 1 : 0))
+    }
     var known: Set<Identity> = []
     var kinds: [Kind: [Entry]] = [:]
     // A kill is the simplest way to reach a state.
@@ -61,12 +66,10 @@ struct StateList {
         where (state.number == SavedState.everything) == isKill
           && isIncluded(list.sites[site], point.crash, state)
         {
-          let files = Identity(
-            snapshot: state.snapshot, output: point.crash.output, effectCount: point.effectCount)
-          var timed: Identity = files
-          if isKill, isOfCommand { timed.times = state.times }
-          guard known.insert(timed).inserted else { continue }
-          known.insert(files)
+          let identity = Identity(
+            snapshot: state.snapshot, output: point.crash.output,
+            effectCount: point.effectCount + touches[index])
+          guard known.insert(identity).inserted else { continue }
           let kind = Kind(
             site: site, isEntering: point.crash.isEntering, number: state.number,
             placeInRequest: census.visits[point.visit].placeInRequest)
