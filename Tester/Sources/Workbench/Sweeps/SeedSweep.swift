@@ -264,7 +264,8 @@ package final class SeedSweep {
     }
     guard let first = waiting.ranges.first?.lowerBound, first <= round.upperBound else { return nil }
     // The batches of other jobs run to their end after a failure, and the seeds of programs take long.
-    let ofPrograms: UInt64 = sites.last?.isState == true ? Self.largestBatchOfStates : Self.largestBatchOfPrograms
+    let ofPrograms: UInt64 =
+      sites.last?.isState == true ? Self.largestBatchOfStates : Self.largestBatchOfPrograms
     let largest = !isPinned ? Self.largestBatch : endsAtFailure ? 1 : ofPrograms
     // Each job gets several batches, so that the last one does not delay the end for long.
     let size = max(1, min(largest, UInt64((guide == nil ? seeds.count : round.count) / jobs / 4)))

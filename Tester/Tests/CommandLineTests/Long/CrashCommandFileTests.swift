@@ -95,6 +95,10 @@ import Testing
       }
     }
 
+    @Test func aCheckDrawsNewRandomNumbers() throws {
+      _ = try expect(0, "head -c 8 /dev/urandom > id", "--after '! head -c 8 /dev/urandom | cmp -s - id'")
+    }
+
     @Test func theProcessOfAStaleLockIsGone() throws {
       let check = #"--after '! test -s lock || ! kill -0 $(cat lock) 2> /dev/null'"#
       _ = try expect(0, "echo $$ > lock; echo new > notes; rm lock", check)

@@ -78,6 +78,8 @@ extension TracedNode {
     case .restore(let state, let earlier):
       guard let blobs = setup.blobs else { preconditionFailure("only a saved state can be restored") }
       disk?.restore(state, from: blobs, with: handler.fileTimes)
+      // Otherwise the recovery would draw the random numbers of the first start again, and so its file names.
+      random = SeededGenerator(seed: ~random.next())
       output.lastCommandOutput = earlier == 0 ? [] : blobs.bytes(of: earlier)
     case .inspect: inspect(after: nil)
     }

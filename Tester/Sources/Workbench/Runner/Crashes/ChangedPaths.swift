@@ -43,12 +43,14 @@ struct ChangedPaths {
 
   /// The other names of a changed file must change with it.
   private mutating func addHardLinks(below directory: String, homes: [String]) {
-    let linked: Set<FileID> = Set(
-      groups.values.joined().compactMap { FileStatus($0.path) }.filter { $0.isRegular && $0.links > 1 }.map(
-        \.id))
+    let linked: [FileStatus] = groups.values.joined().compactMap { FileStatus($0.path) }.filter {
+      $0.isRegular && $0.links > 1
+    }
     guard !linked.isEmpty else { return }
     for (path, status) in FileSystem.files(below: directory, limit: .max, skips: { _, _ in false }).files
-    where linked.contains(status.id) {
+    where status.links > 1
+      && linked.contains(where: { $0.inode == status.inode && $0.device == status.device })
+    {
       _ = add(path, homes: homes)
     }
   }

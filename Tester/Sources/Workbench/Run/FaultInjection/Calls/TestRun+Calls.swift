@@ -43,10 +43,11 @@ extension TestRun {
         isAfterCrash: faults.rows.contains { $0.source.isInjected && $0.state.stopped.contains(node) })
       return nil
     case .crashPoint:
-      // A call of the first start may end after the clients have begun. No fault can name that moment.
-      if let point = call.crashPoint, census.isLastCallInSetup(of: call) == isInFirstStart {
-        census.add(point, at: call, time: .zero + (time - origin))
-      }
+      guard var point = call.crashPoint else { return nil }
+      // No fault can name the end of a call of the first start once the clients have begun. The point itself stays, because
+      // a recording finds its points by their indices.
+      if census.isLastCallInSetup(of: call) != isInFirstStart { point.states = [] }
+      census.add(point, at: call, time: .zero + (time - origin))
       return nil
     case .diskError: return hostFaults == .on ? diskErrors.take(owner, on: node, at: time) : nil
     case .rule(let index) where nemesis?.eventFaults.rules[index].trigger.isInSetup == true:
