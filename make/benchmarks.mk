@@ -39,6 +39,11 @@ programs: build
 	-$(MAKE) -k -C Examples/Nodes
 	python3 Tester/Benchmarks/Speed/programs.py
 
+## crash-speed: compares the crash states per CPU second with the seeds of another build, whose eddy is in ARGS
+.PHONY: crash-speed
+crash-speed: build
+	python3 Tester/Benchmarks/Speed/crashes.py $(ARGS)
+
 ## ext4: compares the disk model with real ext4 after a power loss, into Tester/Benchmarks/Conformance/Results/ext4.md; needs root
 .PHONY: ext4
 ext4: build

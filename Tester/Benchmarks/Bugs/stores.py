@@ -12,8 +12,8 @@ import sys
 from common import ROOT, child_cpu_seconds
 
 SWEEP = ROOT / "Examples/Stores/sweep.py"
-DEFECTIVE = ["durus", "ladybug", "tantivy", "turso", "unqlite", "zodb"]
-CORRECT = ["diskcache", "duckdb", "leveldb", "lmdb", "rocksdb", "sqlite"]
+DEFECTIVE = ["berkeleydb", "duckdb", "durus", "ladybug", "tantivy", "turso", "unqlite", "xapian", "zodb"]
+CORRECT = ["diskcache", "leveldb", "lmdb", "rocksdb", "sqlite"]
 
 
 def outcome(output: str) -> str:
@@ -26,18 +26,19 @@ def outcome(output: str) -> str:
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("stores", nargs="*", default=DEFECTIVE + CORRECT, help="default: all")
-    rows = ["| Store | Sites | Result | CPU s, with pip |", "| --- | --- | --- | --- |"]
+    rows = ["| Store | States | Result | CPU s, with pip |", "| --- | --- | --- | --- |"]
     surprises = 0
     for name in parser.parse_args().stores:
         start = child_cpu_seconds()
-        output = subprocess.run([sys.executable, SWEEP, name], stdout=subprocess.PIPE, text=True).stdout
+        command = [sys.executable, str(SWEEP), name, "--", "--until-failure"]
+        output = subprocess.run(command, stdout=subprocess.PIPE, text=True).stdout
         print(output, flush=True)
         result = outcome(output)
         if not result.startswith("fails" if name in DEFECTIVE else "passes"):
             result += " (unexpected)"
             surprises += 1
-        sites = re.search(r"^Tried .*?(\d+) sites?", output, re.MULTILINE)
-        rows.append(f"| {name} | {sites[1] if sites else ''} | {result} | {child_cpu_seconds() - start:.0f} |")
+        states = re.search(r"^Checked (.*) crash states?", output, re.MULTILINE)
+        rows.append(f"| {name} | {states[1] if states else ''} | {result} | {child_cpu_seconds() - start:.0f} |")
     print(*rows, sep="\n")
     return 1 if surprises else 0
 
