@@ -62,9 +62,6 @@ import Testing
       reason: "A value that nobody wrote: Elle ignores it for registers."),
     "txn-rw-register-short-read-uncommitted": .init(
       verdict: false, reason: "A reply is not the transaction that was asked for: Elle does not compare."),
-    "txn-rw-register-si-snapshot-isolation": .init(
-      verdict: "unknown", reason: "Too many transactions to search the orders of the writes: Elle tries none."
-    ),
     "txn-rw-register-strkey2": .init(
       verdict: false, fewer: ["checker-exception"],
       reason: "Keys come back as strings: another transaction than was asked for; Elle throws."),

@@ -74,7 +74,23 @@ import Testing
       "own process is missed", [txn("wx1", 0...1, by: 1), txn("rx_", 2...3, by: 1)],
       [txn("ax1", 0...1, by: 1), txn("lx_", 2...3, by: 1)],
       [txn("wx1", 0...1, by: 1), txn("wx2", 2...3, by: 1), txn("rx1", 4...5, by: 1)],
-      by: [.strongSessionSnapshotIsolation]),
+      by: [.readYourWrites]),
+    Phenomenon(
+      "a read goes back", [txn("wx1"), txn("rx1", 0...1, by: 1), txn("rx_", 2...3, by: 1)],
+      [txn("ax1"), txn("ax2"), txn("lx12", 0...1, by: 1), txn("lx1", 2...3, by: 1)],
+      [txn("wx1"), txn("wx2"), txn("rx1", 0...1, by: 1), txn("rx2", 2...3, by: 1), txn("rx1", 4...5, by: 1)],
+      by: [.monotonicReads]),
+    Phenomenon(
+      "a reply without its post",
+      [
+        txn("wx1", 0...1, by: 1), txn("wy1", 2...3, by: 1), txn("ry1", 2...3, by: 2),
+        txn("rx_", 4...5, by: 2),
+      ],
+      [
+        txn("ax1", 0...1, by: 1), txn("ay1", 2...3, by: 1), txn("ly1", 2...3, by: 2),
+        txn("lx_", 4...5, by: 2),
+      ],
+      by: [.causal]),
     Phenomenon(
       "past is missed", [txn("wx1", 0...1), txn("rx_", 2...3)], [txn("ax1", 0...1), txn("lx_", 2...3)],
       [txn("wx1", 0...1), txn("wx2", 2...3), txn("rx1", 4...5)],
@@ -104,6 +120,7 @@ import Testing
 
   static let commonPhenomena = [
     "dirty write", "aborted read", "long fork", "lost update", "write skew", "past is missed",
+    "a reply without its post",
   ]
 
   @Test(arguments: phenomena.filter { commonPhenomena.contains($0.name) })

@@ -36,6 +36,10 @@ extension Execution {
     case .serializable, .conflictSerializable: satisfies(.readAtomic) && isAcyclic(ww | wr | rw)
     case .strongSessionReadUncommitted: isAcyclic(ww | process)
     case .strongSessionReadCommitted: satisfies(.readCommitted) && isAcyclic(ww | wr | process)
+    case .readYourWrites: satisfies(.strongSessionReadCommitted) && isIrreflexive(process * rw)
+    case .monotonicReads: satisfies(.strongSessionReadCommitted) && !readsBackward
+    case .strongSessionReadAtomic: satisfies(.readAtomic) && satisfies(.readYourWrites)
+    case .causal: satisfies(.strongSessionReadAtomic) && isIrreflexive(closure(wr | process) * rw)
     case .strongSessionSnapshotIsolation: satisfies(.readAtomic) && isSnapshotIsolated(by: process)
     case .strongSessionSerializable: satisfies(.readAtomic) && isAcyclic(ww | wr | rw | process)
     case .strongReadUncommitted: isAcyclic(ww | realtime)
@@ -78,6 +82,19 @@ extension Execution {
                 && steps[writer].contains { $0.isWrite && $0.key == read.key && isOlder(read, $0) }
             }
         }
+      }
+    }
+  }
+
+  /// A transaction read an older version of a key than an earlier one of its process.
+  private var readsBackward: Bool {
+    func reads(_ reader: Int) -> [Step] { steps[reader].filter { !$0.isWrite && !isOwn($0, reader) } }
+    return steps.indices.contains { first in
+      steps.indices.contains { second in
+        process.rows[first][second]
+          && reads(first).contains { seen in
+            reads(second).contains { $0.key == seen.key && isOlder($0, seen) }
+          }
       }
     }
   }

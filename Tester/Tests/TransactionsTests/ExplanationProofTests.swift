@@ -16,7 +16,7 @@ import Testing
     .strictSerializable, .serializable, .snapshotIsolation, .strongSessionSerializable, .readUncommitted,
     .strongSnapshotIsolation, .updateAtomic, .causalCerone, .strongReadCommitted, .cursorStability, .prefix,
     .monotonicAtomicView, .updateSerializable, .readAtomic, .strongSessionSnapshotIsolation, .consistentView,
-    .strongReadUncommitted,
+    .strongReadUncommitted, .causal, .readYourWrites, .monotonicReads, .strongSessionReadAtomic,
   ]
 
   struct Tally {

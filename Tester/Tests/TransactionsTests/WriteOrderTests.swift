@@ -40,7 +40,7 @@ import Testing
   }
 
   /// No order of the writes serializes these eight transactions, which are far apart.
-  @Test(arguments: [10, 100]) func aSearchThatGivesUpIsNotValid(padding: Int) {
+  @Test(arguments: [10, 100]) func aViolationThatNeedsGuessesIsShrunk(padding: Int) {
     let core = [
       "wx1 wa1", "wx2 wb1", "wy1 wc1", "wy2 wd1", "rx1 rc1 rd1", "rx2 rc1 rd1", "ry1 ra1 rb1", "ry2 ra1 rb1",
     ]
@@ -51,7 +51,31 @@ import Testing
       }
       return [txn(steps, (10 * first + 2)...(10 * first + 3))] + others
     }
-    expectEqual(check([.serializable], transactions).validity, padding == 10 ? .invalid : .unknown)
+    let result = check([.serializable], transactions)
+    expectEqual(result.validity, .invalid)
+    expectEqual(result.anomalies.first?.operations.count, 8)
+  }
+
+  @Test func theFindingOfARepeatedValueListsTheTransactions() {
+    let stale = [txn("wx1", 0...1), txn("wx1", 2...3), txn("wx2", 4...5), txn("rx1", 6...7)]
+    expectEqual(check([.serializable], stale).validity, .valid)
+    let result = check([.strictSerializable], stale)
+    expectContains(
+      result.anomalies.first?.explanation ?? "", "No order of these 4 transactions explains their reads.")
+    expectEqual(result.anomalies.first?.operations.sorted(), [1, 3, 5, 7])
+  }
+
+  @Test func aFracturedReadOfLongTransactionsIsFound() {
+    let keys = (0..<100).map { String(UnicodeScalar(0x4E00 + $0)!) }
+    let load = txn(keys.map { "w\($0)1" }.joined(separator: " "))
+    let reads = keys.dropLast().map { "r\($0)1" } + ["r\(keys[99])_"]
+    expectEqual(check([.readAtomic], [load, txn(reads.joined(separator: " "))]).validity, .invalid)
+  }
+
+  @Test func causalCeroneSaysThatItIgnoresClients() {
+    let missed = [txn("wx1", 0...1, by: 1), txn("rx_", 2...3, by: 1), txn("rx1", 4...5, by: 2)]
+    expectContains(check([.causalCerone], missed).note?.text ?? "", "The model causal checks that too.")
+    expectEqual(check([.causal], missed).names, ["missed-own-write"])
   }
 
   @Test func aTransactionMayRestoreAValueThatItHasOverwritten() {

@@ -3,7 +3,7 @@
 /// The models are those of Elle's `consistency_model.clj`, as far as histories of registers and of lists can show
 /// them. Models that do not constrain transactions, such as `linearizable`, are omitted: every history would satisfy
 /// them. The forbidden anomalies are Elle's and, where Elle marks a model as incomplete, those that define it: see
-/// `CycleKind`.
+/// `CycleKind`. Four more models consist of a `SessionGuarantee`.
 public enum ConsistencyModel: String, CaseIterable, Sendable {
   case readUncommitted = "read-uncommitted"
   case readCommitted = "read-committed"
@@ -25,6 +25,10 @@ public enum ConsistencyModel: String, CaseIterable, Sendable {
   case conflictSerializable = "conflict-serializable"
   case strongSessionReadUncommitted = "strong-session-read-uncommitted"
   case strongSessionReadCommitted = "strong-session-read-committed"
+  case readYourWrites = "read-your-writes"
+  case monotonicReads = "monotonic-reads"
+  case strongSessionReadAtomic = "strong-session-read-atomic"
+  case causal
   case strongSessionSnapshotIsolation = "strong-session-snapshot-isolation"
   case strongSessionSerializable = "strong-session-serializable"
   case strongReadUncommitted = "strong-read-uncommitted"
@@ -65,8 +69,12 @@ extension ConsistencyModel {
     case .strongSessionReadUncommitted: ([.readUncommitted], [.cycle(.g0, .process)])
     case .strongSessionReadCommitted:
       ([.readCommitted, .strongSessionReadUncommitted], [.cycle(.g1c, .process)])
+    case .readYourWrites: ([.strongSessionReadCommitted], [.session(.ownWrites)])
+    case .monotonicReads: ([.strongSessionReadCommitted], [.session(.earlierReads)])
+    case .strongSessionReadAtomic: ([.readAtomic, .readYourWrites], [.session(.atomicReads)])
+    case .causal: ([.causalCerone, .monotonicReads, .strongSessionReadAtomic], [.session(.causes)])
     case .strongSessionSnapshotIsolation:
-      ([.snapshotIsolation, .strongSessionReadCommitted], [.cycle(.gNonadjacentItem, .process)])
+      ([.snapshotIsolation, .causal], [.cycle(.gNonadjacentItem, .process)])
     case .strongSessionSerializable:
       ([.serializable, .strongSessionSnapshotIsolation], [.cycle(.g2Item, .process)])
     case .strongReadUncommitted: ([.strongSessionReadUncommitted], [.cycle(.g0, .realtime)])
@@ -118,7 +126,8 @@ extension ConsistencyModel {
     switch self {
     case .monotonicView, .monotonicSnapshotRead: false
     case .readUncommitted, .readCommitted, .monotonicAtomicView, .readAtomic, .strongSessionReadUncommitted,
-      .strongSessionReadCommitted, .strongReadUncommitted, .strongReadCommitted:
+      .strongSessionReadCommitted, .strongReadUncommitted, .strongReadCommitted, .readYourWrites,
+      .monotonicReads, .strongSessionReadAtomic, .causal:
       true
     default: type == .list
     }

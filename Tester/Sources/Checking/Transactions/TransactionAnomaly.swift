@@ -28,6 +28,8 @@ package enum TransactionAnomaly: Hashable, Comparable {
   case lostUpdate
   /// A transaction wrote a key after another one, but read a version of another key that the other had overwritten.
   case missedConflict
+  /// A transaction missed a write that its client's past obliges it to see.
+  case session(SessionGuarantee)
   /// A cycle of dependencies.
   case cycle(CycleKind, CycleOrder)
 
@@ -45,6 +47,7 @@ package enum TransactionAnomaly: Hashable, Comparable {
     case .lostAppend: "lost-append"
     case .lostUpdate: "lost-update"
     case .missedConflict: "missed-conflict"
+    case .session(let guarantee): guarantee.rawValue
     case .cycle(let kind, let order): kind.rawValue + order.suffix
     }
   }
@@ -56,7 +59,8 @@ package enum TransactionAnomaly: Hashable, Comparable {
     case .futureRead, .g1a, .g1b, .internal: .dirtyRead
     case .cycle(.g0, _), .cycle(.g1c, _): .interleaved
     // A later read proves a lost append, so it needs no final read.
-    case .incompatibleOrder, .cyclicVersions, .dirtyUpdate, .lostAppend, .lostUpdate, .missedConflict, .cycle:
+    case .incompatibleOrder, .cyclicVersions, .dirtyUpdate, .lostAppend, .lostUpdate, .missedConflict,
+      .session, .cycle:
       .stale
     }
   }

@@ -71,27 +71,37 @@ extension TransactionChecker {
       found.insert(conflict.anomaly)
     }
     let doubt = explainer.reasonForDoubt
-    var unproved = models.filter { !$0.isDecided(index.type) }
-    if index.type == .register, reported.isEmpty, unconditional.isEmpty, doubt == nil,
-      let conflict = checkWriteOrders(index, history, graph, proving: &unproved)
+    // Of a register's value that was written twice, only an order of all transactions tells which write a read saw.
+    let repeated: Int? = index.type == .register ? index.firstRepeatedRead : nil
+    var unproved = models.filter { !$0.isDecided(index.type) || repeated != nil }
+    var isTooLarge: Bool = false
+    if reported.isEmpty, unconditional.isEmpty, doubt == nil,
+      let (kind, own) = checkSessions(explainer, graph, isTooLarge: &isTooLarge)
+        ?? checkWriteOrders(explainer, proving: &unproved)
     {
-      (reported, anomalies) = ([conflict.anomaly], explainer.explain(conflict))
-      found.insert(conflict.anomaly)
+      (reported, anomalies) = ([kind], own)
+      found.insert(kind)
     }
-    if anomalies.isEmpty, unproved.contains(where: Self.followsFromSnapshots),
+    if index.type == .list, anomalies.isEmpty, !unproved.isEmpty,
       Self([.snapshotIsolation]).check(history).validity == .valid
     {
-      unproved.removeAll(where: Self.followsFromSnapshots)
+      unproved.removeAll { $0.isImplied(by: .snapshotIsolation) }
     }
     // A node that forgets every write has no anomaly under the weaker models. Of few transactions none may see another.
-    let seesNothing = !graph.relations.contains(.wr) && index.transactions.count >= 10
+    let seesNothing = !graph.relations.contains(.wr) && repeated == nil && index.transactions.count >= 10
     // The order of time gives a single transaction an edge too.
     let isUnrelated =
-      graph.edgeCount == 0 || index.transactions.indices.count(where: index.hasTakenEffect) < 2
+      graph.edgeCount == 0 && repeated == nil
+      || index.transactions.indices.count(where: index.hasTakenEffect) < 2
     let names: String = unproved.map(\.rawValue).joined(separator: ", ")
     let reasons: [(applies: Bool, text: String)] = [
       (isUnrelated, "no transaction depends on another."),
       (seesNothing, "no read saw another transaction's write, so isolation was not tested."),
+      (
+        isTooLarge,
+        "the history has too many independent clients to check causal consistency. Check a shorter one."
+      ),
+      (repeated != nil && !unproved.isEmpty, repeated.map(explainer.reason(repeating:)) ?? ""),
       (
         index.type == .register && !unproved.isEmpty,
         "the checker found no anomaly, but also no order of the register writes that satisfies \(names). "
@@ -107,35 +117,59 @@ extension TransactionChecker {
       ),
     ]
     let reason: String? = doubt ?? reasons.first { $0.applies }?.text
-    let result = CheckResult(
+    var result = CheckResult(
       !anomalies.isEmpty || !unconditional.isEmpty ? .invalid : reason != nil ? .unknown : .valid,
       details: details(reported, found), anomalies: unconditional + anomalies, reason: reason,
       needsMore: doubt == nil && isUnrelated)
+    if result.validity == .valid, models.contains(.causalCerone),
+      !models.contains(where: { ConsistencyModel.causal.isImplied(by: $0) })
+    {
+      result.note = Diagnostic.note(
+        .ignoredClientOrder,
+        "causal-cerone ignores the order of each client's transactions. The model causal checks that too.",
+        about: "txn")
+    }
     return result.covering(coverage(of: index))
   }
 
-  /// Looks for an order of the writes to registers. Removes the models that such an order proves.
-  private func checkWriteOrders(
-    _ index: TransactionHistory, _ history: History, _ graph: DependencyGraph,
-    proving models: inout [ConsistencyModel]
-  ) -> WriteOrders.Conflict? {
-    guard !models.isEmpty, let suspect = SerialOrder.firstUnplaced(index, graph) else {
-      models = []
-      return nil
+  /// The violation of the weakest session guarantee that the models demand. Snapshot isolation with sessions implies them all.
+  private func checkSessions(
+    _ explainer: TransactionExplainer, _ graph: DependencyGraph, isTooLarge: inout Bool
+  )
+    -> (TransactionAnomaly, [Anomaly])?
+  {
+    guard !isRuledOut(.cycle(.gNonadjacentItem, .process)) else { return nil }
+    let check = SessionCheck(explainer.index, explainer.history, graph)
+    for guarantee in SessionGuarantee.allCases where isRuledOut(.session(guarantee)) {
+      guard let violations = check.violations(of: guarantee) else {
+        isTooLarge = true
+        continue
+      }
+      if !violations.isEmpty {
+        return (.session(guarantee), explainer.explain(violations, of: guarantee, check))
+      }
     }
-    let rules: [WriteOrders.Rule?] = models.map(Self.writeOrderRule)
-    var distinct: [WriteOrders.Rule] = []
-    for case let rule? in rules where !distinct.contains(rule) { distinct.append(rule) }
-    let orders = WriteOrders(index, history, rules: distinct, suspect: suspect)
-    models = zip(models, rules).filter { $1.map(orders.satisfied.contains) != true }.map(\.0)
-    return orders.conflict
+    return nil
   }
 
-  /// Nil for a model whose write orders are not searched.
-  private static func writeOrderRule(of model: ConsistencyModel) -> WriteOrders.Rule? {
-    [false, true].map { WriteOrders.Rule(hasSnapshots: $0, order: model.order) }.first {
-      model.rulesOut($0.anomaly)
+  /// Looks for an order of the writes to registers. Removes the models that such an order proves.
+  private func checkWriteOrders(_ explainer: TransactionExplainer, proving models: inout [ConsistencyModel])
+    -> (TransactionAnomaly, [Anomaly])?
+  {
+    guard explainer.index.type == .register, !models.isEmpty,
+      let orders = WriteOrders(explainer.index, explainer.history)
+    else { return nil }
+    for rule in models.map(IsolationRule.init(implying:)).uniqued() {
+      // Some models are weaker than their rule.
+      let isDemanded: Bool = isRuledOut(rule.anomaly)
+      switch orders.check(rule) {
+      case .satisfied: models.removeAll { IsolationRule(implying: $0) == rule }
+      case .violated(let core) where isDemanded:
+        return explainer.explain(core, of: orders.transactions, violating: rule)
+      case .violated, .undecided: continue
+      }
     }
+    return nil
   }
 
   private func coverage(of index: TransactionHistory) -> String {
@@ -174,11 +208,6 @@ extension TransactionChecker {
     return isFree ? nil : UnreadWrites(graph, writes, rules)
   }
 
-  /// Whether only a check of snapshot isolation can prove a model.
-  private static func followsFromSnapshots(_ model: ConsistencyModel) -> Bool {
-    writeOrderRule(of: model) == nil && model.isImplied(by: .snapshotIsolation)
-  }
-
   private func details(_ reported: [TransactionAnomaly], _ found: Set<TransactionAnomaly>) -> JSONObject {
     let names = { (models: [ConsistencyModel]) in JSONValue.array(models.map { .string($0.rawValue) }) }
     var details: JSONObject = ["anomaly-types": .array(reported.map { .string($0.name) })]
@@ -191,6 +220,14 @@ extension TransactionChecker {
 }
 
 extension TransactionHistory {
+  /// A version that several transactions wrote, and that one read.
+  fileprivate var firstRepeatedRead: Int? {
+    guard !rewritten.isEmpty else { return nil }
+    return transactions.indices.lazy.flatMap(accesses).first {
+      !$0.isWrite && versions[$0.version].isAmbiguous
+    }?.version
+  }
+
   /// Whether what could not be read leaves an anomaly certain.
   ///
   /// An element that was appended twice makes all lists doubtful, and a value that nobody seems to have written may
@@ -317,6 +354,8 @@ extension TransactionChecker {
 extension ConsistencyModel {
   /// Whether it demands the order of each process's transactions, and not that of time, which includes it.
   package var ordersProcesses: Bool { order == .process }
+
+  package var ordersByTime: Bool { order == .realtime }
 
   /// The models that forbid more than every weaker model.
   fileprivate static let distinguishable = allCases.filter { model in

@@ -48,7 +48,7 @@ extension TransactionExplainer {
     case .lostAppend: "\(count) acknowledged appends are missing from all later reads."
     case .lostUpdate:
       "In \(count) cases, several transactions read the same version of a key and then all wrote that key."
-    case .cycle:
+    case .cycle, .session:
       "\(count) transactions saw only some of another transaction's writes."
     case .missedConflict:
       "\(count) transactions wrote a key after another transaction, "

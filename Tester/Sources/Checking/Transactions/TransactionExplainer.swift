@@ -100,10 +100,11 @@ extension TransactionExplainer {
       return "cannot parse \(operation.shortValue) \(operation.whereAndWhen) as a transaction. \(others)"
         + "A transaction is an array of [\"r\", key, value] and [\"\(function)\", key, value]."
     }
-    let isDoubtful = { (version: Int) in index.type == .list || !index.readers(of: version).isEmpty }
-    guard let version = index.rewritten.first(where: isDoubtful) else { return nil }
-    return
-      "several transactions \(write) \(value(version)) to \(key(version)), "
+    return index.type == .list ? index.rewritten.first.map(reason(repeating:)) : nil
+  }
+
+  func reason(repeating version: Int) -> String {
+    "several transactions \(write) \(value(version)) to \(key(version)), "
       + "so the checker cannot tell which \(write) a read saw. "
       + "Change the workload to write each value to a key only once."
   }

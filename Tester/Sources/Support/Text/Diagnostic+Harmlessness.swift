@@ -31,8 +31,10 @@ extension Diagnostic.Code {
       .oldFindings, .optionalServiceExited, .oversizedInput, .plan, .resuming, .shardsDiffer,
       .skippedPartitions, .testArrangement, .unusedFlag, .unusedNumber:
       .requested
-    case .composeFile, .delayedRelease, .earlyExit, .exitAfterDiskError, .expiredLeases, .failedControlCall,
-      .ignoredStateLines, .lateSetup, .neverSucceeded, .oddLine, .onlyLocalReads, .possibleDeadlock,
+    case .coarseClock, .composeFile, .delayedRelease, .earlyExit, .exitAfterDiskError, .expiredLeases,
+      .failedControlCall,
+      .ignoredClientOrder, .ignoredStateLines, .lateSetup, .neverSucceeded, .oddLine, .onlyLocalReads,
+      .possibleDeadlock,
       .possiblyDequeued, .restartedByPolicy, .secondReply, .secondStart, .slowShutdown, .strayReply,
       .unansweredRequests, .uncleanShutdown, .unfinishedLine, .unhealthyStart, .virtualTime:
       .allowed

@@ -56,9 +56,7 @@ extension PromiseTests {
           of:
             /note: The history was checked for strict-serializable, Maelstrom's default for --consistency-models. The strongest models that this history satisfies: (.+)\./
         ))
-      #expect(
-        note.1.contains("read-atomic") || note.1.contains("serializable") || note.1.contains("view"),
-        "\(note.1)")
+      #expect(note.1.contains(/causal|read-atomic|serializable|view/), "\(note.1)")
       #expect(try suite.page().contains(note.0))
       try expectLacks(test(["--consistency-models", "strict-serializable"]), "note:")
     }

@@ -3,14 +3,14 @@ import EddyWire
 
 /// Transactions over registers or lists.
 ///
-/// The checker knows `null` as the first value of a register. So a read of a given initial value becomes one of `null`.
+/// The checker knows `null` as the first value of a register. So a given initial value becomes `null`.
 package struct TransactionAdapter: HistoryAdapter {
   /// The name of the micro-operation that writes: `w` or `append`.
   private let write: String
 
   package init(write: String) { self.write = write }
 
-  /// What a read of `null` becomes where the initial value is another.
+  /// What `null` becomes where the initial value is another.
   private static let missing = RawJSON(string: "no such key")
 
   package var functions: FunctionNames { .transaction }
@@ -56,21 +56,18 @@ package struct TransactionAdapter: HistoryAdapter {
       guard let parts = step.arrayElements, (2...3).contains(parts.count), let name = parts[0].string
       else { throw MalformedHistory(entry) }
       let first = initial.value(of: parts[1]).flatMap { $0 == .null ? nil : $0 }
+      func replacingInitial(_ value: RawJSON) -> RawJSON {
+        guard let first else { return value }
+        return value.means(first) ? .null : value == .null ? Self.missing : value
+      }
       if ["r", "read"].contains(name), parts.count == 3 || !hasResults {
-        var value = hasResults ? parts[2] : .null
-        if hasResults, let first {
-          value = value.means(first) ? .null : value == .null ? Self.missing : value
-        }
+        let value: RawJSON = hasResults ? replacingInitial(parts[2]) : .null
         if write == "append", value != .null, value.bytes.first != UInt8(ascii: "[") {
           throw MalformedHistory(entry)
         }
         rewritten.append([RawJSON(string: "r"), parts[1], value])
       } else if name == write || name == "write" && write == "w", parts.count == 3 {
-        if let first, first.means(parts[2]) {
-          throw MalformedHistory(
-            entry, "it writes the initial value, and each value of a key may be written only once")
-        }
-        rewritten.append([RawJSON(string: write), parts[1], parts[2]])
+        rewritten.append([RawJSON(string: write), parts[1], replacingInitial(parts[2])])
       } else {
         throw MalformedHistory(entry)
       }

@@ -1,115 +1,105 @@
 import EddyHistory
 
-/// Checks whether the writes to registers have an order that snapshot isolation or serializability allows.
+/// Decides whether the writes to registers have an order that snapshot isolation or serializability allows.
 ///
 /// The search for cycles knows the order of two writes only if one transaction, or the order of time, shows it. This check
-/// finds the anomalies that need more. A short history is decided exactly. A long history is examined in overlapping
-/// windows, which can prove an anomaly but not its absence.
+/// finds the anomalies that need more, and the orders that prove that there are none.
 struct WriteOrders {
-  /// Snapshot isolation or serializability, with an order of processes or of time.
-  struct Rule: Equatable {
-    let hasSnapshots: Bool
-    let order: CycleOrder
-
-    /// The weakest anomaly that the rule forbids.
-    var anomaly: TransactionAnomaly { .cycle(hasSnapshots ? .gNonadjacentItem : .g2Item, order) }
+  enum Verdict {
+    case satisfied
+    /// These transactions alone violate the rule.
+    case violated(by: RegisterTransactions)
+    case undecided
   }
 
-  struct Conflict {
-    let graph: Polygraph
-    let cases: [PolygraphSearch.Case]
-  }
-
-  /// The longest history that is searched as a whole, and the length of a window, in transactions.
-  private static let wholeLimit = 600, windowLength = 96
+  /// The steps of a search: a few seconds for a short history, and more for each read and write.
+  private static let budget: (base: Int, perAccess: Int) = (300_000_000, 3_000)
 
   private let index: TransactionHistory
   private let history: History
-  /// Less than a second of work.
-  private var budget = 200_000_000
-  private(set) var conflict: Conflict?
-  /// The rules that the history is known to satisfy.
-  private(set) var satisfied: [Rule] = []
+  let transactions: RegisterTransactions
 
-  /// - Parameters:
-  ///   - rules: The rules to check.
-  ///   - suspect: A transaction near which to begin in a long history.
-  init(_ index: TransactionHistory, _ history: History, rules: [Rule], suspect: Int) {
-    self.index = index
-    self.history = history
-    let all = index.transactions.indices.filter(index.hasTakenEffect)
-    for rule in rules where conflict == nil {
-      guard all.count > Self.wholeLimit else {
-        if check(all, by: rule, guesses: true) { satisfied.append(rule) }
-        continue
-      }
-      let step = Self.windowLength / 2
-      let first = max(0, all.partitioningIndex { $0 >= suspect } - step)
-      for start in stride(from: first, to: all.count, by: step) where conflict == nil && budget > 0 {
-        _ = check(withWriters(all[start...].prefix(Self.windowLength)), by: rule, guesses: false)
-      }
-    }
+  private var budget: Int { Self.budget.base + Self.budget.perAccess * transactions.accesses.count }
+
+  /// Nil if a transaction contradicts itself, which only some models forbid.
+  init?(_ index: TransactionHistory, _ history: History) {
+    guard let transactions = RegisterTransactions(index, history) else { return nil }
+    (self.index, self.history, self.transactions) = (index, history, transactions)
   }
 
-  /// A window with the transactions that its members read from.
-  private func withWriters(_ window: ArraySlice<Int>) -> [Int] {
-    let writers = window.flatMap {
-      index.accesses(of: $0).compactMap { index.committedWriter(of: $0.version) }
+  /// Stricter orders are tried first. Most stores keep them, and they leave far less to search.
+  func check(_ rule: IsolationRule) -> Verdict {
+    let hasTimes: Bool = transactions.all.contains { $0.invocation >= 0 }
+    for order in [CycleOrder.realtime, .process, .data]
+    where order == rule.order || order > rule.order && (order != .realtime || hasTimes) {
+      let stricter = IsolationRule(hasSnapshots: rule.hasSnapshots, order: order)
+      var steps: Int = order == rule.order ? budget : budget / 2
+      switch OrderSearch.decide(transactions, by: stricter, budget: &steps) {
+      case .legal(let witness):
+        if index.isExplained(by: witness, under: rule, history) { return .satisfied }
+      case .impossible(let contradiction) where order == rule.order:
+        return .violated(
+          by: ViolationCore(of: transactions, contradiction, by: rule, budget: budget).transactions)
+      case .impossible(let contradiction) where order == .process:
+        // The order of clients may have led to a violation that does not need it.
+        let core = ViolationCore(of: transactions, contradiction, by: stricter, budget: steps).transactions
+        guard case .impossible(let own) = OrderSearch.decide(core, by: rule, budget: &steps) else { continue }
+        return .violated(by: ViolationCore(of: core, own, by: rule, budget: budget).transactions)
+      case .impossible, .undecided: continue
+      }
     }
-    return (window + writers).uniqued().prefix(Self.wholeLimit).sorted()
-  }
-
-  /// Returns whether the transactions are known to satisfy a rule.
-  private mutating func check(_ transactions: [Int], by rule: Rule, guesses: Bool) -> Bool {
-    func search(_ rule: Rule, budget: inout Int) -> (Polygraph, PolygraphSearch.Outcome) {
-      let graph = Polygraph(
-        transactions, of: index, history, order: rule.order, hasSnapshots: rule.hasSnapshots)
-      budget -= 100 * graph.edges.count
-      return (graph, PolygraphSearch.decide(graph, guesses: guesses, budget: &budget))
-    }
-    var rest = budget
-    defer { budget = rest }
-    switch search(rule, budget: &rest) {
-    case (_, .legal): return true
-    case (_, .undecided): return false
-    case (let graph, .impossible(let cases)): conflict = Conflict(graph: graph, cases: cases)
-    }
-    // A proof against a weaker rule names the anomaly more precisely.
-    let weaker = [
-      Rule(hasSnapshots: true, order: .data), Rule(hasSnapshots: true, order: rule.order),
-      Rule(hasSnapshots: rule.hasSnapshots, order: .data),
-    ]
-    for other in weaker where other != rule {
-      guard case (let graph, .impossible(let cases)) = search(other, budget: &rest) else { continue }
-      conflict = Conflict(graph: graph, cases: cases)
-      break
-    }
-    return false
+    return .undecided
   }
 }
 
-extension WriteOrders.Conflict {
-  /// The strongest anomaly that describes all cycles of the proof.
-  var anomaly: TransactionAnomaly {
-    var (kind, order) = (CycleKind.gSingleItem, CycleOrder.data)
-    for cycle in cases.flatMap({ $0.deductions.compactMap(\.cycle) + [$0.cycle] }) {
-      var isAntiDependency: [Bool] = []
-      for edge in cycle {
-        switch edge.reason {
-        case .within: continue
-        case .initial, .missed:
-          isAntiDependency.append(true)
-          continue
-        case .process: order = max(order, .process)
-        case .realtime: order = .realtime
-        case .read, .overwrite: break
-        }
-        isAntiDependency.append(false)
-      }
-      guard isAntiDependency.count(where: \.self) > 1 else { continue }
-      let next = isAntiDependency.dropFirst() + isAntiDependency.prefix(1)
-      kind = max(kind, zip(isAntiDependency, next).contains { $0 && $1 } ? .g2Item : .gNonadjacentItem)
+extension IsolationRule {
+  /// The weakest anomaly that the rule forbids.
+  var anomaly: TransactionAnomaly { .cycle(hasSnapshots ? .gNonadjacentItem : .g2Item, order) }
+
+  /// The weakest rule that implies a model.
+  init(implying model: ConsistencyModel) {
+    self.init(hasSnapshots: model.isImplied(by: .strongSnapshotIsolation), order: model.order)
+  }
+}
+
+extension RegisterTransactions {
+  /// Keys and versions keep their numbers. Nil if a read contradicts an earlier access of its transaction.
+  fileprivate init?(_ index: TransactionHistory, _ history: History) {
+    self.init()
+    var isRead: [Bool] = Array(repeating: false, count: index.versions.count)
+    for id in index.transactions.indices {
+      for access in index.accesses(of: id) where !access.isWrite { isRead[access.version] = true }
     }
-    return .cycle(kind, order)
+    var clients: [Operation.Process: Int] = [:]
+    // By key: its last access.
+    var latest: [(transaction: Int, version: Int)] = Array(repeating: (-1, 0), count: index.keyCount)
+    var (reads, writes): ([Step], [Step]) = ([], [])
+    for (id, transaction) in index.transactions.enumerated() where transaction.status != .aborted {
+      reads.removeAll(keepingCapacity: true)
+      writes.removeAll(keepingCapacity: true)
+      for access in index.accesses(of: id) {
+        let key: Int = index.key(of: access.version)
+        if access.isWrite {
+          if access.isExternal { writes.append((key, access.version)) }
+        } else if latest[key].transaction != id {
+          reads.append((key, access.version))
+        } else if latest[key].version != access.version {
+          return nil
+        }
+        latest[key] = (id, access.version)
+      }
+      let isAcknowledged: Bool = transaction.status == .committed
+      guard isAcknowledged || writes.contains(where: { isRead[$0.version] }) else { continue }
+      let process: Operation.Process = history.process(of: Int(transaction.operation))
+      let client: Int = clients[process] ?? clients.count
+      clients[process] = client
+      append(
+        Transaction(
+          id: id, client: client, invocation: Int(transaction.invocation),
+          completion: Int(transaction.operation),
+          isAcknowledged: isAcknowledged), reads: reads, writes: writes)
+    }
+    complete(
+      initialVersions: (0..<index.keyCount).map(index.initialVersion), versionCount: index.versions.count)
   }
 }

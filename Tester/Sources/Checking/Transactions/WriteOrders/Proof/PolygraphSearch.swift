@@ -1,6 +1,6 @@
 import EddyHistory
 
-/// Looks for an order of the writes in a ``Polygraph`` that closes no cycle.
+/// Shows that every order of the writes in a small ``Polygraph`` closes a cycle, in steps that people can follow.
 ///
 /// If one order of two writes would close a cycle, the other order holds, and its dependencies may decide further pairs.
 /// When no pair is decided that way, the search tries both orders of a pair. The problem is NP-complete, so the search
@@ -40,16 +40,14 @@ struct PolygraphSearch {
   /// By order: the edge that the reverse order would add, and the number of edges at that time.
   private var decided: [Order: (refuted: Edge?, edgeCount: Int)] = [:]
 
-  /// - Parameters:
-  ///   - guesses: Whether to try both orders where neither is forced.
-  ///   - budget: The number of steps that may still be taken.
-  static func decide(_ graph: Polygraph, guesses: Bool, budget: inout Int) -> Outcome {
+  /// - Parameter budget: The number of steps that may still be taken.
+  static func decide(_ graph: Polygraph, budget: inout Int) -> Outcome {
     var search = PolygraphSearch(graph)
     // Later edges first: most then add to the few vertices that lead to their source so far.
     for edge in graph.edges.sorted(by: { $0.source > $1.source }) {
       guard search.add(edge, &budget) else { return .impossible([search.contradiction(edge)]) }
     }
-    return search.decide(graph.choices, guesses: guesses ? Self.guessLimit : 0, &budget)
+    return search.decide(graph.choices, guesses: Self.guessLimit, &budget)
   }
 
   /// The maximum number of nested guesses. Each holds a copy of `reach`.

@@ -2,8 +2,71 @@ import EddyHistory
 import EddyVerdicts
 
 extension TransactionExplainer {
-  /// The anomaly of register writes that have no legal order, with the deductions that show it.
-  func explain(_ conflict: WriteOrders.Conflict) -> [Anomaly] {
+  /// The anomaly of transactions that have no order under a rule.
+  ///
+  /// - Parameter all: The transactions that they are a part of.
+  func explain(_ core: RegisterTransactions, of all: RegisterTransactions, violating rule: IsolationRule) -> (
+    kind: TransactionAnomaly, anomalies: [Anomaly]
+  ) {
+    let rules: [IsolationRule] = [
+      IsolationRule(hasSnapshots: true, order: .data), IsolationRule(hasSnapshots: true, order: rule.order),
+      IsolationRule(hasSnapshots: rule.hasSnapshots, order: .data), rule,
+    ].uniqued()
+    if let conflict = WriteOrderConflict(among: core.all.map(\.id), rules: rules, index, history) {
+      return (conflict.anomaly, explain(conflict))
+    }
+    let weakest: IsolationRule? = rules.first { (other: IsolationRule) -> Bool in
+      var budget: Int = 50_000_000
+      guard case .impossible = OrderSearch.decide(core, by: other, budget: &budget) else { return false }
+      return true
+    }
+    let kind: TransactionAnomaly = (weakest ?? rule).anomaly
+    let example: Anomaly.Example = list(core, of: all, violating: weakest ?? rule)
+    return (
+      kind,
+      [Anomaly(kind.name, kind.category, count: 1, example.explanation, examples: [example]).beyondMaelstrom]
+    )
+  }
+
+  /// Names the transactions with their reads and writes, where there is no short list of deductions.
+  private func list(_ core: RegisterTransactions, of all: RegisterTransactions, violating rule: IsolationRule)
+    -> Anomaly.Example
+  {
+    let proof = TransactionProof(self)
+    let members: Set<Int> = Set(core.all.map(\.id))
+    let transactions: [RegisterTransactions.Transaction] = all.all.filter { members.contains($0.id) }
+    let reads: [RegisterTransactions.Access] = transactions.flatMap { all.accesses[$0.reads] }.filter {
+      all.writers[$0.version].allSatisfy { members.contains(all.all[Int($0)].id) }
+    }
+    let keys: Set<Int> = Set(reads.map(\.key))
+    let shown: ArraySlice<RegisterTransactions.Transaction> = transactions.prefix(24)
+    for (place, transaction) in shown.enumerated() {
+      let own: [String] =
+        reads.filter { all.all[$0.transaction].id == transaction.id }.map {
+          "read \(value($0.version)) from \(key($0.version))"
+        }
+        + all.accesses[transaction.writes].filter { rule.hasSnapshots || keys.contains($0.key) }.map {
+          "wrote \(value($0.version)) to \(key($0.version))"
+        }
+      var step: String = "\(proof.mention(transaction.id)) \(own.enumerated(limit: 12))."
+      let earlier: [RegisterTransactions.Transaction] = shown[..<place].filter(\.isAcknowledged)
+      if rule.order == .realtime, let last = earlier.last(where: { $0.completion < transaction.invocation }) {
+        step += " \(proof.completed(last.id, before: transaction.id))."
+      } else if rule.order != .data, let last = earlier.last(where: { $0.client == transaction.client }) {
+        step += " \(proof.executed(last.id, before: transaction.id))."
+      }
+      proof.steps.append(step)
+    }
+    if case let hidden = transactions.count - shown.count, hidden > 0 {
+      proof.steps.append("The violation involves \(hidden.counted("more transaction")).")
+    }
+    proof.steps.append("No other transaction that may have committed left a value that these reads returned.")
+    let claim: String =
+      "No order of \(transactions.count == 1 ? "the" : "these \(transactions.count.grouped)") transactions explains their reads."
+    return proof.example(claim, wrong: reads.last.map { all.all[$0.transaction].id } ?? transactions[0].id)
+  }
+
+  private func explain(_ conflict: WriteOrderConflict) -> [Anomaly] {
     let writer = WriteOrderProof(graph: conflict.graph, proof: TransactionProof(self))
     let shown = conflict.cases.prefix(8)
     for (number, found) in shown.enumerated() {
