@@ -91,7 +91,7 @@ import Testing
     expectContains(short.text, "truncated at line 7")
   }
 
-  @Test(arguments: [("1798000001.5", 0), ("1798000002", 0), ("1798000002.5", 1)])
+  @Test(arguments: [("1798000001.5", 0), ("1798000002", 2), ("1798000002.5", 1)])
   func `files are joined by their times, and equal times overlap`(start: String, code: Int32) throws {
     let writer = try file(
       "a.jsonl", Self.operation("'f': 'write', 'value': 1", "1798000001.25", "1798000002"))

@@ -183,13 +183,14 @@ import Testing
   @Test(
     arguments: [
       // Calls that touch overlap, unless they are one client's.
-      ("0,write,1,1,2,ok|1,read,,2,3,ok", Validity.valid, ""),
+      ("0,write,1,1,2,ok|1,read,,2,3,ok|1,read,1,4,5,ok", Validity.valid, ""),
       ("0,write,1,1,2,ok|0,read,,2,3,ok", .invalid, ""),
       ("0,read,1,2,3,ok|0,write,1,1,2,ok", .valid, ""),
       ("0,read,1,5,5,ok|0,write,1,5,5,ok|0,read,,1,2,ok", .unknown, "higher resolution"),
       ("0,read,1,1,2,ok|0,read,1,2,3,ok|1,read,,1,2,ok|1,write,1,2,3,ok", .unknown, "higher resolution"),
       // Calls of one process that overlap, and calls without a process.
-      ("0,write,1,1,4,ok|0,read,,2,3,ok", .valid, ""), (",write,1,1,2,ok|,read,,2,3,ok", .valid, ""),
+      ("0,write,1,1,4,ok|0,read,,2,3,ok", .valid, ""),
+      (",write,1,1,2,ok|,read,,2,3,ok|,read,1,4,5,ok", .valid, ""),
       (",write,1,1,2,ok|,read,,3,4,ok", .invalid, ""),
       // A call without an end takes effect at any time after its start, or never.
       ("0,write,1,1,,|0,read,,3,4,ok|0,read,1,5,6,ok", .valid, ""),

@@ -19,13 +19,15 @@ package struct AdaptedChecker: Checker {
   let initial: InitialValues
   /// Whether the verdict depends on which operations belong to one client.
   let needsClients: Bool
+  /// Whether it depends on which operations ended before others began.
+  let needsRealTime: Bool
   let timeUse: TimeUse
   /// Returns the names of the checkers that understand some functions.
   let alternatives: @Sendable (Set<String>) -> [String]
 
   package init(
     name: String, adapter: (any HistoryAdapter)?, checker: any Checker, initial: InitialValues,
-    needsClients: Bool,
+    needsClients: Bool, needsRealTime: Bool,
     timeUse: TimeUse, alternatives: @escaping @Sendable (Set<String>) -> [String]
   ) {
     self.name = name
@@ -33,6 +35,7 @@ package struct AdaptedChecker: Checker {
     self.checker = checker
     self.initial = initial
     self.needsClients = needsClients
+    self.needsRealTime = needsRealTime
     self.timeUse = timeUse
     self.alternatives = alternatives
   }
@@ -42,6 +45,11 @@ package struct AdaptedChecker: Checker {
     var result: CheckResult = adaptedResult(of: history)
     if let reason = reasonToDistrustTimes(result, in: history) {
       return CheckResult.unknown(reason, cause: "order")
+    }
+    if result.validity == .valid, needsRealTime {
+      let clock = ClockResolution(of: history)
+      if let reason = clock.reasonForDoubt { return CheckResult.unknown(reason, cause: "clock") }
+      result.note = result.note ?? clock.note
     }
     guard result.validity == .invalid else {
       let hasSuccess = history.spans.contains { $0.outcome == .ok }

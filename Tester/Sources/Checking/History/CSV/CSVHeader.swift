@@ -3,17 +3,14 @@ import EddyWire
 /// The columns of a table of operations. It converts each row to the JSON object that says the same.
 struct CSVHeader {
   let delimiter: UInt8
-  private let names: [String]
-  private let fields: [OperationField?]
+  let names: [String]
+  let fields: [OperationField?]
   /// By column: its name in JSON, and a colon.
   private let keys: [[UInt8]]
   /// Whether the writer puts spaces around cells, so that they are not a part of any value.
-  private let isPadded: Bool
+  let isPadded: Bool
 
   private static let lengthLimit: Int = 4_096
-  /// How databases and programming languages print null.
-  private static let nulls: Set<String> = ["", "NULL", "null", "None", "nil", "\\N"]
-  private static let missingTimes: Set<String> = ["null", "none", "nil", "na", "n/a", "nan", "nat", "-"]
 
   /// Nil unless the line names the columns that operations need.
   init?(_ line: UnsafeRawBufferPointer) {
@@ -45,7 +42,10 @@ struct CSVHeader {
   /// Whether a row ends before the last column that has a name.
   func isShort(_ cells: [[UInt8]]) -> Bool { names.dropFirst(cells.count).contains { !$0.isEmpty } }
 
-  func object(of cells: [[UInt8]]) throws(MalformedEntry) -> [UInt8] {
+  /// - Parameter value: Converts the cell of a column; nil if the field is missing.
+  func object(of cells: [[UInt8]], value: ([UInt8], Int) throws(MalformedEntry) -> RawJSON?)
+    throws(MalformedEntry) -> [UInt8]
+  {
     guard !isShort(cells), cells.dropFirst(names.count).allSatisfy({ Self.trimmed($0).isEmpty }) else {
       throw MalformedEntry(
         reason: "the row has \(cells.count.counted("cell")), but the header has \(names.count)"
@@ -56,7 +56,7 @@ struct CSVHeader {
       if let field = fields[column], fields[..<column].contains(field) {
         throw MalformedEntry(reason: "the header has two columns for \"\(field.rawValue)\"")
       }
-      guard let value = try value(of: cell, in: column) else { continue }
+      guard let value = try value(cell, column) else { continue }
       if object.count > 1 { object.append(UInt8(ascii: ",")) }
       object += keys[column]
       value.withUnsafeBytes { object += $0 }
@@ -65,59 +65,12 @@ struct CSVHeader {
     return object
   }
 
-  /// Nil if the field is missing.
-  private func value(of cell: [UInt8], in column: Int) throws(MalformedEntry) -> RawJSON? {
-    guard let whole = String(validating: cell, as: UTF8.self) else {
-      throw MalformedEntry(reason: "\"\(names[column])\" is not UTF-8. Save the file as UTF-8")
-    }
-    let text: String = String(decoding: Self.trimmed(cell), as: UTF8.self)
-    let word: String = text.utf8.count > 5 ? text : text.lowercased()
-    switch fields[column] {
-    case .type, .status, .success: return RawJSON(string: Self.nulls.contains(text) ? "" : text)
-    case .start, .end, .time, .call, .return:
-      guard !Self.nulls.contains(text), !Self.missingTimes.contains(word) else { return .null }
-      try rejectRounded(text, in: column)
-      // Spreadsheets use semicolons where the comma is the decimal separator.
-      return RawJSON(string: delimiter == UInt8(ascii: ";") ? text.replacing(",", with: ".") : text)
-    case .value, .input, .output, .result, .key, .index:
-      guard !Self.nulls.contains(text) else { return fields[column] == .output ? .null : nil }
-      try rejectRounded(text, in: column)
-      if Self.isID(text, isKey: fields[column] == .key) { return RawJSON(string: text) }
-      // pandas writes all integers of a column that way if one of its cells is empty.
-      if text.hasSuffix(".0"), let integer = Int(text.dropLast(2)) { return RawJSON(integer) }
-      if let json = try? RawJSON(parsing: word == "true" || word == "false" ? word : text) { return json }
-      guard !text.hasPrefix("["), !text.hasPrefix("{") else {
-        throw MalformedEntry(reason: "\"\(names[column])\" begins with a bracket, but is not valid JSON")
-      }
-      return RawJSON(string: isPadded || fields[column] == .key ? text : whole)
-    default: return Self.nulls.contains(text) ? nil : RawJSON(string: text)
-    }
-  }
-
-  /// Whether a cell only looks like a number, as the hash `12e3456` and the key `1.10` do. As floating-point numbers,
-  /// different IDs could be equal.
-  private static func isID(_ text: String, isKey: Bool) -> Bool {
-    guard text.first?.isNumber == true, Int(text) == nil else { return false }
-    return isKey || text.allSatisfy { $0.isNumber || $0 == "e" || $0 == "E" }
-  }
-
-  /// Equal timestamps would make all calls concurrent, and equal values would look like duplicates.
-  private func rejectRounded(_ text: String, in column: Int) throws(MalformedEntry) {
-    guard text.utf8.contains(UInt8(ascii: "+")), case let parts = text.split(separator: "E+"),
-      parts.count == 2,
-      Double(parts[0].replacing(",", with: ".")) != nil, let exponent = Int(parts[1]),
-      exponent >= max(6, parts[0].count(where: \.isNumber))
-    else { return }
-    throw MalformedEntry(
-      reason: "a spreadsheet has rounded \"\(names[column])\" to \(text). Use the original file")
-  }
-
   private static func name(_ cell: [UInt8]) -> String {
     String(
       decoding: trimmed(cell.starts(with: "\u{FEFF}".utf8) ? Array(cell.dropFirst(3)) : cell), as: UTF8.self)
   }
 
-  private static func trimmed(_ cell: [UInt8]) -> ArraySlice<UInt8> {
+  static func trimmed(_ cell: [UInt8]) -> ArraySlice<UInt8> {
     var rest: ArraySlice<UInt8> = cell.drop { $0 <= UInt8(ascii: " ") }
     while let last = rest.last, last <= UInt8(ascii: " ") { rest.removeLast() }
     return rest

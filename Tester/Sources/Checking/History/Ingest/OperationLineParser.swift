@@ -121,11 +121,6 @@ final class OperationLineParser {
 // MARK: - Calls
 
 extension OperationLineParser {
-  /// How programs print that there was no error.
-  private static let noErrors: Set<String> = [
-    "false", "0", "-", "<nil>", "nil", "null", "none", "n/a", "nan",
-  ]
-
   /// Reads the fields that only a line with `start` or `end` has.
   private func readCall(into line: inout ParsedLine) throws(MalformedEntry) {
     func take(_ field: OperationField) -> (value: JSONText, index: Int)? {
@@ -146,7 +141,11 @@ extension OperationLineParser {
     }
     if line.end?.name == "-1", line.start?.name.hasPrefix("-") == false { line.end = nil }
     try rejectDifferentUnits()
-    if let error = line.error, Self.noErrors.contains(error.name.lowercased()) { line.error = nil }
+    if let error = line.error?.name,
+      error == "0" || error.lowercased() == "false" || MissingValue.matches(error)
+    {
+      line.error = nil
+    }
     if line.function == nil, let op = take(.op) { line.function = try name(op.value, at: op.index) }
     if line.process == nil, let client = take(.clientID) ?? take(.client) {
       line.process = try name(client.value, at: client.index)

@@ -33,7 +33,10 @@ final class LogScanner {
   private var hasBareInvocations = false
   /// By stream, such as `stdout`: the beginning of a line that Docker has split.
   private(set) var parts: [String: [UInt8]] = [:]
+  /// The prefixes that have named a container, up to their bars.
+  @exclusivity(unchecked) private var containers: [(start: [UInt8], name: String?)] = []
 
+  private static let containerLimit: Int = 32
   private static let incomplete: String = "the operation is not a complete JSON object on one line"
   private static let namesOfLoggers: [String] = ["level", "msg", "message"]
   private static let opening: StaticString = #"{"eddy_operation":"#
@@ -53,7 +56,7 @@ final class LogScanner {
   private func scan(_ line: UnsafeRawBufferPointer, depth: Int) {
     guard let brace = line.firstIndex(ofByte: UInt8(ascii: "{")) else { return inspect(text: line) }
     let prefix = UnsafeRawBufferPointer(rebasing: line[..<brace])
-    if brace > 0, container == nil { container = PlainLogText.container(inPrefix: prefix) }
+    if brace > 0, container == nil { container = container(inPrefix: prefix) }
     // Nearly every line is one operation, after a prefix without quotes or after nothing.
     if brace == 0 || prefix.firstIndex(ofByte: UInt8(ascii: "\"")) == nil,
       let operation = Self.operation(in: UnsafeRawBufferPointer(rebasing: line[brace...])),
@@ -83,6 +86,21 @@ final class LogScanner {
     if starts.contains(where: { line[brace...].starts(with: $0.utf8) }) {
       findings.append(.unusable(reason: Self.incomplete))
     }
+  }
+
+  private func container(inPrefix prefix: UnsafeRawBufferPointer) -> String? {
+    guard let bar = prefix.firstIndex(ofByte: UInt8(ascii: "|")) else {
+      return PlainLogText.container(inPrefix: prefix)
+    }
+    let start = UnsafeRawBufferPointer(rebasing: prefix[...bar])
+    if let known = containers.first(where: {
+      $0.start.withUnsafeBytes(start.commonPrefixCount) == start.count
+    }) {
+      return known.name
+    }
+    let name: String? = PlainLogText.container(inPrefix: prefix)
+    if name != nil, containers.count < Self.containerLimit { containers.append((Array(start), name)) }
+    return name
   }
 
   /// The value of a text of the form `{"eddy_operation": …}`.
@@ -126,7 +144,7 @@ final class LogScanner {
   private func inspect(text: UnsafeRawBufferPointer, in line: UnsafeRawBufferPointer? = nil) {
     if PlainLogText.resemblesOperation(text) {
       findings.append(.unusable(reason: Self.incomplete))
-    } else if text.firstRange(of: "antithesis_assert".utf8) != nil, text.contains(UInt8(ascii: "\"")) {
+    } else if text.firstIndex(ofByte: UInt8(ascii: "\"")) != nil, text.contains("antithesis_assert") {
       // The reader of assertions repairs what SDKs write, and reports the rest.
       findings.append(.event(Array((line ?? text).drop { $0 != UInt8(ascii: "{") }), isOfSDK: true))
     }
@@ -234,5 +252,16 @@ extension LogScanner {
     // Some loggers encode a field's value as a string.
     let object = value.string.flatMap { try? RawJSON(parsing: $0) } ?? value
     findings.append(.operation(object, isWrapped: true, beside: others))
+  }
+}
+
+extension UnsafeRawBufferPointer {
+  /// The standard library's generic search takes microseconds for a line.
+  fileprivate func contains(_ word: StaticString) -> Bool {
+    let bytes = UnsafeRawBufferPointer(start: word.utf8Start, count: word.utf8CodeUnitCount)
+    return indices.contains {
+      self[$0] == bytes[0]
+        && UnsafeRawBufferPointer(rebasing: self[$0...]).commonPrefixCount(with: bytes) == bytes.count
+    }
   }
 }

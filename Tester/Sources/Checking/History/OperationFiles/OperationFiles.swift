@@ -30,7 +30,9 @@ package struct OperationFiles {
   /// At most one of these is set. Without any, the current file is a log.
   private var probe: FormatProbe?
   private var forms: FormReader?
-  private var csv: (header: CSVHeader, rows: CSVRows)?
+  private var csv: CSVTable?
+  /// The dates of all tables must be read in one way.
+  private var isDayFirst: Bool?
 
   private var kinds: RecordKinds = RecordKinds()
   private var endless: EndlessCalls = EndlessCalls()
@@ -82,8 +84,9 @@ package struct OperationFiles {
     }
     if let forms { return try forms.feed(bytes) { add($0, from: forms) } }
     feedLines(bytes)
-    guard rest.count + (csv?.rows.open?.cells.last?.count ?? 0) <= Self.lengthLimit else {
-      throw HistoryFileError(line: csv?.rows.open?.line ?? number, reason: "the line is longer than 256 MiB")
+    guard rest.count + (csv?.splitter.open?.cells.last?.count ?? 0) <= Self.lengthLimit else {
+      throw HistoryFileError(
+        line: csv?.splitter.open?.line ?? number, reason: "the line is longer than 256 MiB")
     }
   }
 
@@ -111,10 +114,7 @@ package struct OperationFiles {
       self.forms = FormReader()
     }
     takeRest(isWhole: false)
-    if let header = csv?.header, let row = csv?.rows.open {
-      addUnusable(row, of: header, because: "a quote is never closed")
-      csv?.rows = CSVRows(delimiter: header.delimiter)
-    }
+    addRows()
     let file: Int = source.files.count - 1
     if !isWhole, truncations.last?.file != file { truncations.append((file, number)) }
     splitLine = scanner.parts.isEmpty ? nil : (source.files.count - 1, number - 1)
@@ -145,14 +145,14 @@ package struct OperationFiles {
     let isBlank = !line.contains { $0 > UInt8(ascii: " ") }
     if zeros > 0, isBlank, !isWhole { truncations.append((source.files.count - 1, number)) }
     if zeros > 0, isWhole || !isBlank { noteZeros(zeros) }
-    guard !isBlank || csv?.rows.open != nil else { return }
+    guard !isBlank || csv?.splitter.open != nil else { return }
     guard csv == nil else { return takeRows(endingIn: line, isWhole: isWhole) }
     scanner.scan(line)
     // With carriage returns as line endings, the header and the rows are one line.
     if number <= Self.lastHeaderLine, line.first != UInt8(ascii: "{"), let header = CSVHeader(line),
       table.rows.last.map({ Int($0.place.file) }) != source.files.count - 1
     {
-      (csv, hasCSV) = ((header, CSVRows(delimiter: header.delimiter)), true)
+      (csv, hasCSV) = (CSVTable(header, isDayFirst: isDayFirst), true)
       return takeRows(endingIn: line, isWhole: isWhole)
     }
     if !isWhole, scanner.isUnfinished, !scanner.findings.contains(where: \.isComplete) {
@@ -299,13 +299,27 @@ extension OperationFiles {
   }
 
   private mutating func takeRows(endingIn line: UnsafeRawBufferPointer, isWhole: Bool) {
-    guard let header = csv?.header, let rows = csv?.rows.rows(endingIn: line, number: number) else { return }
+    guard let header = csv?.header, let rows = csv?.splitter.rows(endingIn: line, number: number) else {
+      return
+    }
     for row in rows where !header.isFiller(row.cells) {
       if !isWhole, row.line == rows.last?.line, header.isShort(row.cells) {
         return noteTruncation(at: row.line)
       }
+      csv?.append(row)
+    }
+  }
+
+  private mutating func addRows() {
+    guard var table = csv else { return }
+    let header: CSVHeader = table.header
+    isDayFirst = table.isDayFirst
+    // The next part of a rotated file has the same columns.
+    csv = CSVTable(header, isDayFirst: isDayFirst)
+    for index in 0..<table.rowCount {
+      let row: CSVRows.Row = table.row(at: index)
       do throws(MalformedEntry) {
-        guard try header.object(of: row.cells).withUnsafeBytes(scanner.parser.load) else {
+        guard try table.object(of: row).withUnsafeBytes(scanner.parser.load) else {
           throw MalformedEntry(reason: "a cell is nested too deeply")
         }
         let operation: ParsedLine = try scanner.parser.loadedLine()
@@ -316,6 +330,7 @@ extension OperationFiles {
         addUnusable(row, of: header, because: error.description)
       }
     }
+    if let row = table.splitter.open { addUnusable(row, of: header, because: "a quote is never closed") }
   }
 
   private mutating func addUnusable(_ row: CSVRows.Row, of header: CSVHeader, because reason: String) {

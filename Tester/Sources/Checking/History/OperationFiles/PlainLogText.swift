@@ -40,11 +40,7 @@ enum PlainLogText {
 
   /// Whether text looks like a piece of an operation in JSON, in EDN, or as Python prints a dictionary.
   static func resemblesOperation(_ text: UnsafeRawBufferPointer) -> Bool {
-    guard
-      text.contains(where: { $0 == UInt8(ascii: ":") || $0 == UInt8(ascii: "{") || $0 == UInt8(ascii: "=") })
-    else {
-      return false
-    }
+    guard hasKeyword(text) else { return false }
     // One spelling for all notations: lower case, double quotes, and no spaces or escapes.
     let squeezed = text.lazy.filter { $0 > UInt8(ascii: " ") && $0 != UInt8(ascii: "\\") }
       .map { $0 == UInt8(ascii: "'") ? UInt8(ascii: "\"") : $0.isLetter ? $0 | 0x20 : $0 }
@@ -52,6 +48,16 @@ enum PlainLogText {
     return bytes.indices.contains { index in
       marksByFirstByte[bytes[index]]?.contains { bytes[index...].starts(with: $0) } ?? false
     }
+  }
+
+  /// Whether text has `eddy`, `type` or `invo` in any letter case, as each of the marks has. Most lines have none.
+  private static func hasKeyword(_ text: UnsafeRawBufferPointer) -> Bool {
+    var lastFour: UInt32 = 0
+    for byte in text {
+      lastFour = lastFour &<< 8 | UInt32(byte | 0x20)
+      if lastFour == 0x6564_6479 || lastFour == 0x7479_7065 || lastFour == 0x696E_766F { return true }
+    }
+    return false
   }
 
   private static let marksByFirstByte: [UInt8: [[UInt8]]] = Dictionary(grouping: marks) { $0[0] }

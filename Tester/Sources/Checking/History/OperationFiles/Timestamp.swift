@@ -102,17 +102,23 @@ package struct Timestamp {
     }
   }
 
-  /// `2026-01-01T10:00:00.123+01:00`. A space may replace the `T`, and the fraction and the zone are optional.
+  /// `2026-01-01T10:00:00.123+01:00`. A space may replace the `T` and slashes the hyphens. The hour may have one digit,
+  /// and the seconds and the zone are optional.
   private init?(date bytes: UnsafeRawBufferPointer) {
     var scanner = DigitScanner(bytes: bytes)
-    guard let year = scanner.digits(4), scanner.take("-"), let month = scanner.digits(2), scanner.take("-"),
-      let day = scanner.digits(2), scanner.take("T") || scanner.take("t") || scanner.take(" "),
-      let hour = scanner.digits(2), scanner.take(":"), let minute = scanner.digits(2), scanner.take(":"),
-      let second = scanner.digits(2), 1...12 ~= month, 1...31 ~= day, hour < 24, minute < 60, second <= 60
+    guard let year = scanner.digits(4), scanner.take("-") || scanner.take("/"), let month = scanner.integer(),
+      scanner.take("-") || scanner.take("/"), let day = scanner.integer(),
+      scanner.take("T") || scanner.take("t") || scanner.take(" "), let hour = scanner.integer(),
+      scanner.take(":"),
+      let minute = scanner.digits(2), let second = scanner.take(":") ? scanner.digits(2) : 0,
+      1...12 ~= month, 1...31 ~= day, hour < 24, minute < 60, second <= 60
     else { return nil }
     let fraction = scanner.take(".") || scanner.take(",") ? scanner.fraction() : nil
     let isLocal = scanner.isAtEnd
-    guard let offset = isLocal ? 0 : scanner.zoneOffset(), scanner.isAtEnd else { return nil }
+    // After the offset, Go prints the zone's name and its monotonic clock.
+    guard let offset = isLocal ? 0 : scanner.zoneOffset(), scanner.isAtEnd || scanner.take(" ") else {
+      return nil
+    }
     let seconds = 86_400 * Self.daysSince1970(year, month, day) + 3_600 * hour + 60 * minute + second - offset
     self.init(whole: seconds, fraction: fraction ?? 0, form: isLocal ? .localDate : .date)
   }

@@ -58,7 +58,10 @@ extension HTMLReport {
     guard !numbers.isEmpty else { return }
     page.scrollable("table", ["class": "entries"]) { table in
       table.element("tr") { row in
-        for head in ["operation", report.recording.nodeNoun, "invoked", "completed", "request", "outcome"] {
+        let place: String = report.recording.nodes.isEmpty ? "client" : report.recording.nodeNoun
+        for head in ["operation", place] + (history.hasTimes ? ["invoked", "completed"] : []) + [
+          "request", "outcome",
+        ] {
           row.element("th", ["scope": "col"], text: head)
         }
       }
@@ -76,9 +79,14 @@ extension HTMLReport {
       row.element("td", ["class": "number"]) { cell in
         cell.element("a", ["href": "#op-\(number)", "aria-label": "operation \(number)"], text: "\(number)")
       }
-      row.element("td", text: invocation.node ?? "")
-      row.element("td", ["class": "number"], text: invocation.time.seconds)
-      row.element("td", ["class": "number"], text: completion?.time.seconds ?? "never")
+      row.element(
+        "td",
+        text: report.recording.nodes.isEmpty
+          ? history.clientName(of: invocation.index) : invocation.node ?? "")
+      if history.hasTimes {
+        row.element("td", ["class": "number"], text: invocation.time.seconds)
+        row.element("td", ["class": "number"], text: completion?.time.seconds ?? "never")
+      }
       let request = [
         invocation.transactionText == nil ? invocation.function : "", Self.value(of: invocation),
       ].filter { !$0.isEmpty }

@@ -17,6 +17,8 @@ final class HTMLReport {
   let rows: (assertions: [RecordRow], commands: [RecordRow])
   let failurePoint: FailurePoint?
   var history: History { report.recording.history }
+  /// Whether `eddy check` has read the history from files.
+  var isImported: Bool { !history.source.files.isEmpty }
 
   init(
     _ report: Report, _ trace: Trace, _ diagram: LamportDiagram, route: ValueRoute?, valuePictures: [Picture],
@@ -74,6 +76,10 @@ final class HTMLReport {
       return "\(project), \(trace.recording.nodes.count.counted("service"))"
     }
     var title = trace.recording.nodes.count.counted("node")
+    if isImported {
+      let names: [String] = history.source.files.map { String($0.split(separator: "/").last ?? "") }
+      return names.enumerated(limit: 3) + (trace.recording.nodes.isEmpty ? "" : ", \(title)")
+    }
     if !report.hasClients { return "custom test" + (trace.recording.nodes.isEmpty ? "" : ", \(title)") }
     if case .string(let workload)? = report.options["workload"] { title = "\(workload), \(title)" }
     return report.raftStep.map { "\($0), \(title)" } ?? title
@@ -189,7 +195,7 @@ extension HTMLReport {
       let share = count == 0 ? "" : ", \((100 * Double(ok) / Double(count)).short(2)) % ok"
       figures.append((count.grouped, "operations\(share)"))
     }
-    if let messages = summary?.messagesPerOperation, report.hasClients {
+    if let messages = summary?.messagesPerOperation, report.hasClients, !isImported {
       figures.append((messages.short(2), "messages per operation"))
     }
     if let lost = summary?.lostValues {
@@ -198,7 +204,9 @@ extension HTMLReport {
       for (time, name) in [(median, "median"), (longest, "max")] {
         figures.append(("\(Int(exactly: time)?.grouped ?? time.short(3)) ms", "\(name) time until stable"))
       }
-    } else if let quantiles = Quantiles(latencies.functions.flatMap { latencies.of($0, .ok) }) {
+    } else if history.hasTimes,
+      let quantiles = Quantiles(latencies.functions.flatMap { latencies.of($0, .ok) })
+    {
       figures.append((Duration.nanoseconds(quantiles.median).short, "median latency (ok only)"))
       figures.append((Duration.nanoseconds(quantiles.maximum).short, "max latency (ok only)"))
     }
@@ -277,10 +285,10 @@ extension HTMLReport {
   }
 
   private func writeOverTime(_ page: inout Markup) {
-    guard !latencies.functions.isEmpty else { return }
+    guard !latencies.functions.isEmpty, history.hasTimes else { return }
     section("Operations over time", &page) { section in
       for plot in operationPlots { write(plot, &section) }
-      if operationPlots.count == 1, report.hasClients {
+      if operationPlots.count == 1, report.hasClients, !isImported {
         section.element(
           "p", ["class": "note"],
           text: "All latencies are zero, because clients reach their nodes instantly in virtual time.")

@@ -14,6 +14,8 @@ package enum CheckerRegistry {
     var timeUse = AdaptedChecker.TimeUse.never
     /// Whether the verdict depends on which operations belong to one client.
     var needsClients: (TestOptions) -> Bool = { _ in false }
+    /// Whether it depends on which operations ended before others began.
+    var needsRealTime: (TestOptions) -> Bool = { $0.check.demandsFreshReads || $0.check.demandsOrder }
     /// Nil for the checker of the workload of this name.
     var make: ((TestOptions) -> any Checker)?
 
@@ -31,6 +33,9 @@ package enum CheckerRegistry {
     func hasSessions(_ options: TestOptions) -> Bool {
       options.consistencyModels.contains(where: \.ordersProcesses)
     }
+    func hasRealTime(_ options: TestOptions) -> Bool {
+      options.consistencyModels.contains(where: \.ordersByTime)
+    }
     return [
       Entry(name: "broadcast", adapter: SetAdapter(add: "broadcast"), timeUse: .forFinalReads),
       Entry(name: "echo", adapter: PlainAdapter(function: "echo", result: "the echoed value")),
@@ -39,16 +44,18 @@ package enum CheckerRegistry {
         make: counter),
       Entry(name: "g-set", otherNames: ["set"], adapter: SetAdapter(add: "add"), timeUse: .forFinalReads),
       Entry(name: "kafka", adapter: KafkaAdapter(), timeUse: .forFinalReads, needsClients: { _ in true }),
-      Entry(name: "lin-kv", adapter: RegisterAdapter(), parameters: initial, make: registers),
+      Entry(
+        name: "lin-kv", adapter: RegisterAdapter(), parameters: initial, needsRealTime: { _ in true },
+        make: registers),
       Entry(
         name: "pn-counter", otherNames: ["counter"], adapter: CounterAdapter(), parameters: [.freshReads],
         timeUse: .forFinalReads, make: counter),
       Entry(
         name: "txn-list-append", otherNames: ["list-append"], adapter: TransactionAdapter(write: "append"),
-        needsClients: hasSessions),
+        needsClients: hasSessions, needsRealTime: hasRealTime),
       Entry(
         name: "txn-rw-register", otherNames: ["rw-register"], adapter: TransactionAdapter(write: "w"),
-        parameters: initial, needsClients: hasSessions),
+        parameters: initial, needsClients: hasSessions, needsRealTime: hasRealTime),
       Entry(name: "unique-ids", adapter: PlainAdapter(function: "generate", result: "the ID")),
     ]
   }
@@ -57,11 +64,11 @@ package enum CheckerRegistry {
     [
       Entry(
         name: "register", otherNames: ["cas-register"], adapter: RegisterAdapter(isSingle: true),
-        parameters: [.initialValue], make: registers),
+        parameters: [.initialValue], needsRealTime: { _ in true }, make: registers),
       Entry(
         name: "kv", otherNames: ["strings"], adapter: StringAdapter(),
         parameters: [.initialValue, .initialValues],
-        make: { StringChecker(initialValues: $0.check.initial) }),
+        needsRealTime: { _ in true }, make: { StringChecker(initialValues: $0.check.initial) }),
       Entry(
         name: "bank", functions: .bank,
         parameters: [.total, .initialBalances, .negativeBalances, .freshReads],
@@ -69,11 +76,13 @@ package enum CheckerRegistry {
       Entry(
         name: "bank-total", functions: .bank, parameters: [.total, .initialBalances, .negativeBalances],
         make: { bank($0, needsOnlyTotal: true) }),
-      Entry(name: "mutex", functions: .mutex, needsClients: { _ in true }, make: { _ in MutexChecker() }),
+      Entry(
+        name: "mutex", functions: .mutex, needsClients: { _ in true }, needsRealTime: { _ in true },
+        make: { _ in MutexChecker() }),
       Entry(
         name: "lease", functions: .lease, parameters: [.leaseDuration], timeUse: .always,
         needsClients: { _ in true },
-        make: { LeaseChecker(duration: $0.check.leaseDuration) }),
+        needsRealTime: { _ in true }, make: { LeaseChecker(duration: $0.check.leaseDuration) }),
       queue("at-least-once", .atLeastOnce, otherNames: ["queue", "total-queue"]),
       queue("at-most-once", .atMostOnce), queue("exactly-once", .exactlyOnce),
       // It also accepts `read` and `write`, but those names alone do not suggest it.
@@ -142,7 +151,8 @@ package enum CheckerRegistry {
     }
     return AdaptedChecker(
       name: entry.name, adapter: entry.adapter, checker: checker, initial: options.check.initial,
-      needsClients: entry.needsClients(options), timeUse: entry.timeUse, alternatives: { names(knowing: $0) })
+      needsClients: entry.needsClients(options), needsRealTime: entry.needsRealTime(options),
+      timeUse: entry.timeUse, alternatives: { names(knowing: $0) })
   }
 
   /// Why some of the given options are not for a checker, in a sentence; nil if all are.
