@@ -62,7 +62,7 @@ const printed = (...words) => Object.values(spawnSync(eddy, words, { encoding: "
 test("the account of a program's run links to the table of losses, and a later check says the same", { skip }, async () => {
   const run = simulate("g-set", ...forgetful("set"));
   const [cause] = JSON.parse(textOf(run, "results.json"))["likely-causes"];
-  assert.match(cause, /^n0 did not fsync `requests` before the power loss at 1\.000 s\.$/);
+  assert.match(cause, /^n0 did not fsync `requests` before the power loss at 1\.000 s\. It lost the write /);
   assert.ok(printed("check", run).replaceAll("\n  ", " ").includes(cause));
   const page = await open(run);
   const row = await page.value("document.getElementById(document.querySelector('a[href^=\"#loss\"]').hash.slice(1)).textContent");
