@@ -57,6 +57,8 @@ struct SearchTree {
 
   private var steps: [Step] = []
 
+  var count: Int { steps.count }
+
   /// Returns the step's number, from 0.
   mutating func add(_ step: Step) -> Int32 {
     steps.append(step)
@@ -86,7 +88,7 @@ extension TraceCursor {
 
   /// Whether `a` can do all that `b` can. Their keys are equal.
   func covers(
-    _ a: Configuration<Slots>, _ b: Configuration<Slots>, _ uses: EffectUses
+    _ a: Configuration<Slots>, _ b: Configuration<Slots>, _ uses: inout EffectUses
   ) -> Bool {
     // More reads done are better; a write that is hidden may still count as done or as not done.
     guard b.done.intersection(readers).subtracting(a.done).isEmpty else { return false }

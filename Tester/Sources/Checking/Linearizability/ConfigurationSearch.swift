@@ -19,13 +19,16 @@
 /// - Complexity: O(operations × concurrency) if few operations overlap; exponential in the number of
 ///   different compare-and-sets that overlap, and of indefinite operations that are needed.
 struct ConfigurationSearch<Slots: SlotSet> {
+  /// The number of comparisons without progress after which a search that is not exact gives up.
+  private static var patience: Int { 400_000 }
+
   var cursor: TraceCursor<Slots>
   var uses: EffectUses
   private(set) var tree = SearchTree()
   /// By step: the configuration that it reached.
   private(set) var reached: [Configuration<Slots>] = []
-  /// Steps to take, the next one last.
-  private var agenda: [SearchTree.Step] = []
+  /// Steps to take, the next one last. One without a move stands for the effects, which most configurations never need.
+  private var agenda: [(parent: Int32, move: SearchMove?)] = []
   /// By key: the last step to a configuration with it. By step: the one before with the same key; -1 for none.
   private var last: [TraceCursor<Slots>.RivalKey: Int32] = [:]
   private var previous: [Int32] = []
@@ -34,9 +37,11 @@ struct ConfigurationSearch<Slots: SlotSet> {
   let slotCount: Int
 
   /// A search that gives up after this number of configurations.
-  init(_ start: TraceCursor<Slots>, slotCount: Int, limit: Int) {
+  ///
+  /// - Parameter isExact: See ``EffectUses/isExact``. Otherwise it also gives up soon where it is stuck.
+  init(_ start: TraceCursor<Slots>, slotCount: Int, limit: Int, isExact: Bool = true) {
     cursor = start
-    uses = EffectUses(start.effects)
+    uses = EffectUses(start.effects, isExact: isExact)
     self.slotCount = slotCount
     self.limit = limit
   }
@@ -46,15 +51,24 @@ struct ConfigurationSearch<Slots: SlotSet> {
     if start.position == cursor.trace.events.count { return .end([]) }
     visit(start, by: .first)
     var furthest = start.position
-    while let step = agenda.popLast() {
-      guard reached.count < limit, comparisons < SearchTree.comparisonsPerStep * limit else {
-        return .undecided
-      }
-      var configuration = reached[Int(step.parent)]
+    var comparisonLimit: Int = uses.isExact ? SearchTree.comparisonsPerStep * limit : Self.patience
+    while let (parent, move) = agenda.popLast() {
+      guard reached.count < limit, comparisons < comparisonLimit else { return .undecided }
+      var configuration = reached[Int(parent)]
       cursor.move(to: configuration.position)
+      guard let move else {
+        let first: Int = agenda.count
+        cursor.effectMoves(from: configuration, &uses) { agenda.append((parent, $0)) }
+        agenda[first...].reverse()
+        continue
+      }
+      let step: SearchTree.Step = .init(parent: parent, move: move)
       cursor.take(step.move, &configuration, &uses)
       cursor.proceed(&configuration)
-      furthest = max(furthest, configuration.position)
+      if configuration.position > furthest {
+        furthest = configuration.position
+        if !uses.isExact { comparisonLimit = comparisons + Self.patience }
+      }
       if configuration.position == cursor.trace.events.count {
         return .end(tree.path(to: Int(step.parent)) + [step.move])
       }
@@ -70,15 +84,16 @@ struct ConfigurationSearch<Slots: SlotSet> {
     var rival = newest
     while rival >= 0 {
       comparisons += 1
-      if cursor.covers(reached[Int(rival)], configuration, uses) { return }
+      if cursor.covers(reached[Int(rival)], configuration, &uses) { return }
       rival = previous[Int(rival)]
     }
     let number = tree.add(step)
     reached.append(configuration)
     previous.append(newest)
     last[key] = number
+    if !cursor.effects.kinds.isEmpty { agenda.append((number, nil)) }
     let first = agenda.count
-    cursor.moves(from: configuration, uses) { agenda.append(SearchTree.Step(parent: number, move: $0)) }
+    cursor.moves(from: configuration, &uses) { agenda.append((number, $0)) }
     agenda[first...].reverse()
   }
 }

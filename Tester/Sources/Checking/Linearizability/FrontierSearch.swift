@@ -16,7 +16,7 @@
 ///
 /// The search is breadth first, from completion to completion, so that only configurations are extended that
 /// no other makes superfluous. A narrow search extends a limited number of configurations per completion (beam
-/// search). It finds a linearization soon where many operations overlap, and proves nothing if it finds none.
+/// search), and tries only the likely effects. It takes linear time, and may miss a linearization.
 ///
 /// - Complexity: O(events × configurations per completion). Their number grows exponentially with the number of
 ///   different compare-and-sets that overlap, and with the kinds that are counted.
@@ -54,7 +54,7 @@ struct FrontierSearch<Slots: SlotSet> {
     cursor = start
     self.width = width
     self.slotCount = slotCount
-    uses = EffectUses(cursor.effects)
+    uses = EffectUses(cursor.effects, isExact: width == .max)
     arrivals = Array(repeating: [], count: cursor.trace.events.count + 1)
     self.limit = limit
   }
@@ -76,9 +76,10 @@ struct FrontierSearch<Slots: SlotSet> {
     return isNarrowed || isExhausted ? .undecided : .impossible(position: furthest)
   }
 
-  /// A narrow search compares each configuration with few others.
+  /// The width limits the time of a narrow search, so only the configurations that it keeps count.
   private var isExhausted: Bool {
-    count >= limit || width == .max && comparisons >= SearchTree.comparisonsPerStep * limit
+    width < .max
+      ? tree.count >= limit : count >= limit || comparisons >= SearchTree.comparisonsPerStep * limit
   }
 
   /// Makes the configurations reached at a position the frontier.
@@ -87,7 +88,7 @@ struct FrontierSearch<Slots: SlotSet> {
     rivals.removeAll(keepingCapacity: true)
     if arrivals[position].count > width {
       isNarrowed = true
-      let ranked = arrivals[position].map { (rank: rank($0.configuration), arrival: $0) }
+      let ranked = arrivals[position].map { (rank: rank($0), arrival: $0) }
       arrivals[position] = ranked.sorted { $0.rank > $1.rank }.prefix(width).map(\.arrival)
     }
     for arrival in arrivals[position] { admit(arrival) }
@@ -95,10 +96,11 @@ struct FrontierSearch<Slots: SlotSet> {
   }
 
   /// A score for the chance that a configuration leads to a linearization. A pending write can still provide the value
-  /// that another operation needs; a pending compare-and-set needs one.
-  private func rank(_ configuration: Configuration<Slots>) -> Int {
-    2 * cursor.writers.subtracting(configuration.done).count
-      - cursor.swappers.subtracting(configuration.done).count
+  /// that another operation needs, and so can an unused effect; a pending compare-and-set needs one.
+  private func rank(_ arrival: Arrival) -> Int {
+    let done: Slots = arrival.configuration.done
+    return 2 * cursor.writers.subtracting(done).count - cursor.swappers.subtracting(done).count - 2
+      * arrival.useCount
   }
 
   /// The last step of the path to the frontier with the fewest uses.
@@ -110,7 +112,7 @@ struct FrontierSearch<Slots: SlotSet> {
   /// Takes all steps from the frontier. Configurations that do not get past the completion are added to the
   /// frontier.
   private mutating func extend(_ position: Int) {
-    let useLimit = cursor.invokedEffects.reduce(0, +)
+    let useLimit: Int = uses.isExact ? cursor.invokedEffects.reduce(0, +) : .max
     var index = 0
     while index < frontier.count, !isExhausted {
       if index >= width {
@@ -120,7 +122,8 @@ struct FrontierSearch<Slots: SlotSet> {
       defer { index += 1 }
       guard let (parent, step) = frontier[index] else { continue }
       var moves: [SearchMove] = []
-      cursor.moves(from: parent.configuration, uses) { moves.append($0) }
+      cursor.moves(from: parent.configuration, &uses) { moves.append($0) }
+      cursor.effectMoves(from: parent.configuration, &uses) { moves.append($0) }
       for move in moves {
         var next = parent
         next.step = SearchTree.Step(parent: step, move: move)
@@ -149,10 +152,10 @@ struct FrontierSearch<Slots: SlotSet> {
     for (index, place) in places.enumerated().reversed() {
       guard let rival = frontier[place]?.arrival else { continue }
       comparisons += 1
-      if rival.useCount <= arrival.useCount, cursor.covers(rival.configuration, configuration, uses) {
+      if rival.useCount <= arrival.useCount, cursor.covers(rival.configuration, configuration, &uses) {
         return
       }
-      if arrival.useCount <= rival.useCount, cursor.covers(configuration, rival.configuration, uses) {
+      if arrival.useCount <= rival.useCount, cursor.covers(configuration, rival.configuration, &uses) {
         frontier[place] = nil
         places.remove(at: index)
       }

@@ -1,6 +1,10 @@
-/// Decides one register in four attempts: a short depth-first search, which quickly finds a linearization
-/// that needs few choices; if many operations overlap, narrow breadth-first searches; a breadth-first search,
-/// which counts only those effects of unknown outcome that it must; and a long depth-first search.
+/// Decides one register with several searches, the cheapest first:
+///
+/// 1. depth first with only the likely effects of unknown outcome, which finds most linearizations;
+/// 2. a short depth-first search;
+/// 3. narrow breadth-first searches, for many overlapping operations or scarce effects;
+/// 4. a breadth-first search that counts only those effects that it must;
+/// 5. a long depth-first search.
 struct LinearizationSearch<Slots: SlotSet> {
   enum Outcome {
     /// The steps of a linearization.
@@ -50,22 +54,19 @@ struct LinearizationSearch<Slots: SlotSet> {
 
   func decide(_ trace: RegisterTrace) -> Outcome {
     let cursor = TraceCursor<Slots>(trace, IndefiniteEffects(trace), slotCount: slotCount)
+    let hasEffects: Bool = !cursor.effects.kinds.isEmpty
+    if hasEffects {
+      var likely: ConfigurationSearch<Slots> = .init(
+        cursor, slotCount: slotCount, limit: limit, isExact: false)
+      if case .end(let path) = likely.run() { return .linearizable(path) }
+    }
     let short = min(limit, Self.shortLimit + trace.events.count)
     let first = searchInDepth(cursor, short)
     guard case .undecided = first else { return first }
     if let position = trace.firstObservationOfAnUnwrittenValue { return .impossible(position: position) }
-    if slotCount > Self.fewSlots {
-      for width in Self.narrowWidths {
-        var narrow = FrontierSearch(cursor, slotCount: slotCount, limit: limit, width: width)
-        switch narrow.run() {
-        case .end(let path): return .linearizable(path)
-        case .impossible(let position): return .impossible(position: position)
-        case .undecided: break
-        }
-      }
-    }
+    if slotCount > Self.fewSlots || hasEffects, let outcome = searchNarrowly(cursor) { return outcome }
     // If no effect has an unknown outcome, the breadth-first search has no advantage.
-    if !cursor.effects.kinds.isEmpty, let outcome = searchInBreadth(cursor) { return outcome }
+    if hasEffects, let outcome = searchInBreadth(cursor) { return outcome }
     return limit > short ? searchInDepth(cursor, limit) : first
   }
 
@@ -76,6 +77,20 @@ struct LinearizationSearch<Slots: SlotSet> {
     case .impossible(let position): return .exhausted(position: position)
     case .undecided: return .undecided
     }
+  }
+
+  /// The outcome; nil if the searches may have missed a linearization.
+  private func searchNarrowly(_ cursor: TraceCursor<Slots>) -> Outcome? {
+    for width in Self.narrowWidths {
+      var search: FrontierSearch<Slots> = .init(cursor, slotCount: slotCount, limit: limit, width: width)
+      switch search.run() {
+      case .end(let path): return .linearizable(path)
+      case .impossible(let position):
+        return cursor.effects.kinds.isEmpty ? .impossible(position: position) : nil
+      case .undecided: continue
+      }
+    }
+    return nil
   }
 
   /// The outcome; nil if the limit is too low.

@@ -1,12 +1,12 @@
 // The steps from a configuration at the cursor's position.
 
 extension TraceCursor {
-  /// Calls `take` with each operation that should be tried next, the most promising first.
+  /// Calls `take` with each operation of known outcome that should be tried next, the most promising first.
   ///
-  /// Of equivalent pending operations only the one that completes first is tried, and no equivalent operation
-  /// of unknown outcome: in any linearization with another one at this place, the two can be exchanged. The
-  /// operation that completes at the cursor must not have taken effect.
-  func moves(from configuration: Configuration<Slots>, _ uses: EffectUses, _ take: (SearchMove) -> Void) {
+  /// Of equivalent pending operations only the one that completes first is tried: in any linearization with another one at
+  /// this place, the two can be exchanged. The operation that completes at the cursor must not have taken effect.
+  func moves(from configuration: Configuration<Slots>, _ uses: inout EffectUses, _ take: (SearchMove) -> Void)
+  {
     guard let event else { return }
     let completing = slot(of: event.operation)
     let operation = trace.operations[event.operation]
@@ -25,20 +25,10 @@ extension TraceCursor {
       take(.operation(slot: completing))
     }
     pendingWrites.forEachSlot { slot in
-      if slot != completing, isObserved(self.operation(in: slot).written, configuration, uses),
+      if slot != completing, isObserved(self.operation(in: slot).written, configuration, &uses),
         isFirstToComplete(slot, of: pendingWrites)
       {
         take(.operation(slot: slot))
-      }
-    }
-    // A write of the value that the register has changes something only if it hides others.
-    let hidesOthers = !pendingWrites.subtracting(configuration.hidden).isEmpty
-    forEachEffect(from: configuration, uses) { kind, effect in
-      if effect.written != configuration.value || hidesOthers,
-        !isDone(by: effect.isWrite ? pendingWrites : pendingSwaps, effect),
-        isObserved(effect.written, configuration, uses)
-      {
-        take(.effect(kind: kind))
       }
     }
   }
@@ -58,42 +48,19 @@ extension TraceCursor {
     return isFirst
   }
 
-  /// Whether an operation in `slots` does the same as an effect.
-  private func isDone(by slots: Slots, _ effect: IndefiniteEffects.Kind) -> Bool {
-    var isDone = false
-    slots.forEachSlot { slot in
-      let operation = operation(in: slot)
-      if operation.written == effect.written, operation.expected == effect.expected { isDone = true }
-    }
-    return isDone
-  }
-
-  /// Calls `body` with each kind of remaining operations of unknown outcome that can take effect, writes
-  /// first.
-  private func forEachEffect(
-    from configuration: Configuration<Slots>, _ uses: EffectUses,
-    _ body: (Int, IndefiniteEffects.Kind) -> Void
-  ) {
-    for value in [RegisterOperation.anyValue, configuration.value] {
-      for kind in effects.kinds(expecting: value) where isLeft(kind, configuration, uses) {
-        body(kind, effects.kinds[kind])
-      }
-    }
-  }
-
   /// Whether a pending operation needs the register to have this value.
-  private func isObserved(_ value: Int32, _ configuration: Configuration<Slots>, _ uses: EffectUses) -> Bool {
+  func isObserved(_ value: Int32, _ configuration: Configuration<Slots>, _ uses: inout EffectUses) -> Bool {
     var isObserved = false
     readers.union(swappers).subtracting(configuration.done).forEachSlot { slot in
       if operation(in: slot).expected == value { isObserved = true }
     }
     if isObserved { return true }
-    return effects.kinds(expecting: value).contains { isLeft($0, configuration, uses) }
+    return effects.kinds(expecting: value).contains { isLeft($0, configuration, &uses) }
   }
 
   /// Whether an operation of this kind can still be used: one was invoked and, if the kind is counted, is
   /// unused.
-  private func isLeft(_ kind: Int, _ configuration: Configuration<Slots>, _ uses: EffectUses) -> Bool {
+  func isLeft(_ kind: Int, _ configuration: Configuration<Slots>, _ uses: inout EffectUses) -> Bool {
     guard invokedEffects[kind] > 0 else { return false }
     return !isCounted[kind] || uses.count(of: kind, in: configuration.uses) < invokedEffects[kind]
   }

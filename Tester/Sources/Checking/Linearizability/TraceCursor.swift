@@ -76,7 +76,7 @@ struct TraceCursor<Slots: SlotSet> {
     position += 1
     let operation = event.operation
     guard slots[operation] >= 0 else {
-      if let kind = effects.kindOfOperation[operation] { invokedEffects[kind] += 1 }
+      if let kind = effects.kindOfOperation[operation] { invokedEffects[Int(kind)] += 1 }
       return
     }
     if event.isCompletion {
@@ -92,7 +92,7 @@ struct TraceCursor<Slots: SlotSet> {
     let event = trace.events[position]
     let operation = event.operation
     guard slots[operation] >= 0 else {
-      if let kind = effects.kindOfOperation[operation] { invokedEffects[kind] -= 1 }
+      if let kind = effects.kindOfOperation[operation] { invokedEffects[Int(kind)] -= 1 }
       return
     }
     if event.isCompletion {
