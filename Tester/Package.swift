@@ -100,11 +100,11 @@ let modules: [Target] = [
   // The linearizability checker for registers.
   library("Checking/Linearizability", ["EddyVerdicts"]),
   // The checkers of transactions, and the consistency models.
-  library("Checking/Transactions", ["EddyVerdicts"]),
+  library("Checking/Transactions", ["EddyLinearizability"]),
   // The checkers of histories that no built-in workload makes.
   library("Checking/ApplicationCheckers", ["EddyVerdicts"]),
   // The checkers of the other workloads, adapters for users' histories, and the challenges' rules.
-  library("Checking/Checkers", ["EddyApplicationCheckers", "EddyLinearizability", "EddyTransactions"]),
+  library("Checking/Checkers", ["EddyApplicationCheckers", "EddyTransactions"]),
   // State lines of Raft nodes, Raft's invariants, and the steps of the Raft lab.
   library("Checking/RaftLab", ["EddyVerdicts"]),
 

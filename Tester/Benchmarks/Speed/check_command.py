@@ -6,8 +6,8 @@
     python3 Tester/Benchmarks/Speed/check_command.py .build/release/eddy --counts 10000 --checkers lin-kv kv
 
 The comparison runs only if the environment variable PORCUPINE is the path of a program that checks a history with
-Porcupine. The program is not part of this repository. `$PORCUPINE lin-kv FILE` and `$PORCUPINE kv FILE` must print `Ok` or
-`Illegal`, and `$PORCUPINE --version` must print the version of Porcupine.
+Porcupine. The program is not part of this repository. `$PORCUPINE CHECKER FILE` must print `Ok` or `Illegal` for `register`,
+`lin-kv` and `kv`, and `$PORCUPINE --version` must print the version of Porcupine.
 """
 
 import argparse
@@ -29,9 +29,11 @@ import operations
 from operations import CASES, TIMEOUT_FRACTION, check_flags
 
 COUNTS = (100_000, 1_000_000)
-COMPARED_CHECKERS = ("lin-kv", "kv")
+COMPARED_CHECKERS = ("register", "lin-kv", "kv")
+COMPARED_COUNT = 100_000
+COMPARED_TIMEOUT_FRACTIONS = (0, TIMEOUT_FRACTION, 0.1)
 COMPARISON_RUNS = 3
-CPU_LIMIT_SECONDS = 120
+CPU_LIMIT_SECONDS = 30
 MEMORY_LIMIT_GIB = 8
 VERDICTS = ("Valid", "Invalid", "Unknown", "Ok", "Illegal")
 
@@ -101,10 +103,10 @@ def generate(path: Path, checker: str, count: int, timeout_fraction: float = TIM
 
 
 def corrupt(path: Path) -> None:
-    """Makes the last successful read of a key-value history return a value that nobody wrote."""
+    """Makes the last successful read of a history return a value that nobody wrote."""
     events = [json.loads(line)["eddy_operation"] for line in path.read_text().splitlines()]
     read = next(event for event in reversed(events) if event["type"] == "ok" and event["f"] in ("read", "get"))
-    read["value"][1] = "never written"
+    read["value"] = [read["value"][0], "never written"] if isinstance(read["value"], list) else "never written"
     path.write_text("".join(json.dumps({"eddy_operation": event}) + "\n" for event in events))
 
 
@@ -153,7 +155,7 @@ def compare(eddy: Path, porcupine: str, checker: str, history: Path) -> tuple[Me
     return median(eddy_runs), median(porcupine_runs)
 
 
-def comparison(eddy: Path, history: Path, counts: Sequence[int]) -> Iterator[str]:
+def comparison(eddy: Path, history: Path) -> Iterator[str]:
     yield "\n## Comparison with Porcupine\n"
     porcupine = shutil.which(os.environ.get("PORCUPINE", ""))
     if not porcupine:
@@ -162,15 +164,15 @@ def comparison(eddy: Path, history: Path, counts: Sequence[int]) -> Iterator[str
             "histories with Porcupine. `Tester/Benchmarks/Speed/check_command.py` describes the program.").rstrip()
         return
     for checker in COMPARED_CHECKERS:
-        generate(history, checker, 2000)
+        generate(history, checker, 2000, timeout_fraction=0)
         corrupt(history)
         results = measure_eddy(eddy, checker, history).result, measure([porcupine, checker, history]).result
         if results != ("Invalid", "Illegal"):
             raise SystemExit(f"A corrupted {checker} history was not rejected. Eddy: {results[0]}. Porcupine: {results[1]}.")
     version = subprocess.run([porcupine, "--version"], check=True, capture_output=True, text=True).stdout.strip()
     yield paragraph(
-        f"Eddy and Porcupine ({version}) check the same files: the `lin-kv` and `kv` histories described above, with 100 keys, "
-        f"with and without timeouts. The two programs take turns, and the table shows the median of {COMPARISON_RUNS} runs. "
+        f"Eddy and Porcupine ({version}) check the same files: the histories described above, with {COMPARED_COUNT:,} "
+        f"operations. The two programs take turns, and the table shows the median of {COMPARISON_RUNS} runs. "
         "CPU time is summed over all threads, and includes reading the file. Only Eddy writes an HTML report. The limits on "
         "time and memory are the same as above. Both programs first had to reject a corrupted history of each kind.")
     yield paragraph(
@@ -178,15 +180,14 @@ def comparison(eddy: Path, history: Path, counts: Sequence[int]) -> Iterator[str
         "`encoding/json`. Its model is partitioned by key and hashes its states. The Go program leaves out failed operations "
         "and reads that timed out, and treats a write that timed out as an operation that never returns.")
     yield header(
-        "`--check`", "operations", "timeouts", "Eddy's CPU time", "Eddy's memory", "Porcupine's CPU time", "Porcupine's memory",
+        "`--check`", "timeouts", "Eddy's CPU time", "Eddy's memory", "Porcupine's CPU time", "Porcupine's memory",
         "Porcupine's time divided by Eddy's")
     for checker in COMPARED_CHECKERS:
-        for count in counts:
-            for timeout_fraction in (0, TIMEOUT_FRACTION):
-                generate(history, checker, count, timeout_fraction)
-                ours, theirs = compare(eddy, porcupine, checker, history)
-                ratio = f"{theirs.seconds / ours.seconds:.1f}" if ours.passed and theirs.passed else "not comparable"
-                yield row(f"`{checker}`", f"{count:,}", f"{timeout_fraction:.0%}", *ours.cells(), *theirs.cells(), ratio)
+        for timeout_fraction in COMPARED_TIMEOUT_FRACTIONS:
+            generate(history, checker, COMPARED_COUNT, timeout_fraction)
+            ours, theirs = compare(eddy, porcupine, checker, history)
+            ratio = f"{theirs.seconds / ours.seconds:.1f}" if ours.passed and theirs.passed else "not comparable"
+            yield row(f"`{checker}`", f"{timeout_fraction:.0%}", *ours.cells(), *theirs.cells(), ratio)
 
 
 def sections(eddy: Path, checkers: Sequence[str] = tuple(CASES), counts: Sequence[int] = COUNTS) -> Iterator[str]:
@@ -194,7 +195,7 @@ def sections(eddy: Path, checkers: Sequence[str] = tuple(CASES), counts: Sequenc
     with tempfile.TemporaryDirectory() as directory:
         history = Path(directory) / "operations.jsonl"
         yield from every_checker(eddy, history, checkers, counts)
-        yield from comparison(eddy, history, counts)
+        yield from comparison(eddy, history)
 
 
 def main() -> None:

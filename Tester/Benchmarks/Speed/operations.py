@@ -38,6 +38,8 @@ class System:
         self.random = random.Random(1).random
         self.now = START_TIME
         self.last_unique = 0
+        # The number of different values that clients write; None if each is new.
+        self.value_count: int | None = None
 
     def below(self, limit: int) -> int:
         """A random integer from 0 to `limit - 1`. Several times faster than `randrange`."""
@@ -46,6 +48,11 @@ class System:
     def unique(self) -> int:
         self.last_unique += 1
         return self.last_unique
+
+    def value(self) -> int:
+        """A value to write."""
+        new = self.unique()
+        return self.below(self.value_count) if self.value_count else new
 
     def request(self, client: int) -> Request:
         """The client's next request."""
@@ -91,6 +98,26 @@ class Registers(System):
         return OK
 
 
+class StaleRegisters(Registers):
+    """Sequentially consistent registers. A read sees any state between the last one that its client saw and the latest."""
+
+    def __init__(self, keys: int) -> None:
+        super().__init__(keys)
+        self.writes: dict[str, list[tuple[int, int]]] = {}
+        self.seen = [0] * CLIENTS
+
+    def apply(self, client: int, function: str, value: Any) -> Response:
+        key, writes = value[0], self.writes.setdefault(value[0], [])
+        if function == "read":
+            self.seen[client] += self.below(self.last_unique - self.seen[client] + 1)
+            return "ok", [key, next((written for state, written in reversed(writes) if state <= self.seen[client]), None)]
+        response = super().apply(client, function, value)
+        if response == OK:
+            self.seen[client] = self.unique()
+            writes.append((self.seen[client], self.values[key]))
+        return response
+
+
 class Strings(System):
     def __init__(self, keys: int) -> None:
         super().__init__()
@@ -101,7 +128,7 @@ class Strings(System):
         key, choice = f"k{self.below(self.keys)}", self.random()
         if choice < 0.5:
             return "get", [key, None]
-        return "put" if choice < 0.6 else "append", [key, f"x {client} {self.unique()} y"]
+        return "put" if choice < 0.6 else "append", [key, f"x {self.value()} y"]
 
     def apply(self, client: int, function: str, value: Any) -> Response:
         key, text = value
@@ -123,7 +150,7 @@ class Transactions(System):
         steps: list[list[Any]] = []
         for _ in range(1 + self.below(4)):
             key = self.last_unique // 40 + self.below(10)
-            steps.append(["r", key, None] if self.random() < 0.5 else [self.write, key, self.unique()])
+            steps.append(["r", key, None] if self.random() < 0.5 else [self.write, key, self.value()])
         return "txn", steps
 
     def apply(self, client: int, function: str, value: Any) -> Response:
@@ -184,19 +211,19 @@ class GrowingSet(System):
     def __init__(self, add: str) -> None:
         super().__init__()
         self.add = add
-        self.elements: list[int] = []
+        self.elements: dict[int, None] = {}
         self.size_at_next_read = 1
 
     def request(self, client: int) -> Request:
         if len(self.elements) >= self.size_at_next_read:
             self.size_at_next_read *= 2
             return "read", None
-        return self.add, self.unique()
+        return self.add, self.value()
 
     def apply(self, client: int, function: str, value: Any) -> Response:
         if function == "read":
             return "ok", list(self.elements)
-        self.elements.append(value)
+        self.elements[value] = None
         return OK
 
     def finals(self) -> Iterator[tuple[int, Request]]:
@@ -290,7 +317,7 @@ class Queue(System):
         self.messages: deque[int] = deque()
 
     def request(self, client: int) -> Request:
-        return ("enqueue", self.unique()) if self.random() < 0.5 else ("dequeue", None)
+        return ("enqueue", self.value()) if self.random() < 0.5 else ("dequeue", None)
 
     def apply(self, client: int, function: str, value: Any) -> Response:
         if function == "enqueue":
@@ -345,7 +372,7 @@ class Logs(System):
     def request(self, client: int) -> Request:
         if self.random() < 0.5:
             return "poll", [["poll"]]
-        return "send", [["send", str(self.below(CLIENTS)), self.unique()]]
+        return "send", [["send", str(self.below(CLIENTS)), self.value()]]
 
     def apply(self, client: int, function: str, value: Any) -> Response:
         if function == "assign":
@@ -397,11 +424,13 @@ class Case:
 CASES = {
     "lin-kv": Case("reads, writes and compare-and-sets of 5 values, 100 keys", lambda: Registers(100)),
     "register": Case("reads, writes and compare-and-sets of 5 values", lambda: Registers(None)),
+    "seq-kv": Case("stale reads, writes and compare-and-sets of 5 values, 100 keys", lambda: StaleRegisters(100)),
     "kv": Case("gets, puts and appends of unique strings, 100 keys", lambda: Strings(100)),
     "txn-list-append": Case("transactions of 1 to 4 reads or appends, 10 active keys", lambda: Transactions("append")),
     "txn-rw-register": Case("transactions of 1 to 4 reads or writes, 10 active keys", lambda: Transactions("w")),
     "long-fork": Case("writes of 1 key and reads of 4 keys", LongFork),
     "bank": Case("transfers and reads, 8 accounts", Bank),
+    "bank-total": Case("transfers and reads, 8 accounts", Bank),
     "g-set": Case("adds, and a read whenever the set has doubled", lambda: GrowingSet("add")),
     "broadcast": Case("broadcasts, and a read whenever the set has doubled", lambda: GrowingSet("broadcast")),
     "g-counter": Case("reads, and adds of 1 to 5", lambda: Counter(range(1, 6))),
@@ -477,13 +506,17 @@ def main() -> None:
     parser.add_argument("--flags", action="store_true", help="print the flags for `eddy check` instead of a history")
     parser.add_argument("--timeouts", type=float, default=TIMEOUT_FRACTION, metavar="FRACTION",
                         help="the fraction of operations that time out (default: %(default)s)")
+    parser.add_argument("--values", type=int, metavar="COUNT", help="write only this many different values, instead of unique ones")
+    parser.add_argument("--seed", type=int, default=1, help="the seed of all random choices (default: %(default)s)")
     arguments = parser.parse_args()
     if arguments.flags:
         print(*check_flags(arguments.checker))
     elif arguments.count is None:
         parser.error("specify COUNT or --flags")
     else:
-        sys.stdout.writelines(history(CASES[arguments.checker].system(), arguments.count, arguments.timeouts))
+        system = CASES[arguments.checker].system()
+        system.random, system.value_count = random.Random(arguments.seed).random, arguments.values
+        sys.stdout.writelines(history(system, arguments.count, arguments.timeouts))
 
 
 if __name__ == "__main__":

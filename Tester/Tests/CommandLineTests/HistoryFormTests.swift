@@ -69,6 +69,7 @@ import Testing
       "0 put 'key': 1, 'value': 'a' =>; 1 put 'key': 1, 'value': '#' =>; 0 get 'key': 1 => 'value': '?'", "#",
       "a"
     ),
+    ("seq-kv", "0 write 'value': 1 =>; 0 write 'value': # =>; 0 read => 'value': ?", "#", "1"),
     (
       "mutex lease",
       "0 acquire 'key': 'a' =>; 1 acquire 'key': '?' =>; 0 release 'key': 'a' =>; 2 acquire 'key': 'a' =>",

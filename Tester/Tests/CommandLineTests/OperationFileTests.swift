@@ -76,7 +76,7 @@ import Testing
 
   @Test func `flags that name no judge, or do not fit it, are refused`() throws {
     let path = try file("sdk.jsonl", stale)
-    try expectContains(check(path).text, "Its operations fit kv, lin-kv and register")
+    try expectContains(check(path).text, "Its operations fit kv, lin-kv, register and seq-kv")
     try expectEqual(check(path, "-w", "lin-kv").code, 1)
     try expectContains(check(path, "--check", "lin-kv", "--total", "5").text, "--total requires --check bank")
   }

@@ -12,11 +12,6 @@ struct LinearizabilityExplainer {
     self.histories = histories
   }
 
-  func name(of register: RegisterHistories.Register) -> String {
-    let key = histories.text(register.key)
-    return histories.arguments.isKeyed && key != "null" ? "key \(key)" : "the register"
-  }
-
   /// Acknowledged operations whose value has another form than the protocol's.
   func explain(malformed: [Int]) -> [Anomaly] {
     Anomaly.group(
@@ -45,7 +40,7 @@ struct LinearizabilityExplainer {
     let overlap = TraceCursor<WideSlotSet>.slotCount(of: first.trace)
     return
       """
-      the linearizability search gave up on \(name(of: first)) after \(limit.grouped) states. \
+      the linearizability search gave up on \(histories.name(of: first)) after \(limit.grouped) states. \
       Of its \(first.trace.operations.count.counted("operation")), up to \(overlap.grouped) are concurrent, \
       and \(indefinite.grouped) \(indefinite == 1 ? "has" : "have") an unknown outcome. \
       \(others)To get a verdict, use fewer clients per key or reduce the number of timeouts.

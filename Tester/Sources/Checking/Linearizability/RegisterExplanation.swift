@@ -21,7 +21,7 @@ struct RegisterExplanation {
     self.register = register
     history = explainer.history
     histories = explainer.histories
-    name = explainer.name(of: register)
+    name = explainer.histories.name(of: register)
   }
 
   var example: Anomaly.Example {

@@ -1,18 +1,18 @@
-import EddyHistory
+package import EddyHistory
 import EddyVerdicts
 import EddyWire
 
 /// A history of registers, split by key.
-struct RegisterHistories {
-  struct Register {
+package struct RegisterHistories {
+  package struct Register {
     var key: Int32
-    var trace: RegisterTrace
+    package var trace: RegisterTrace
   }
 
   /// In the order in which the keys occur first.
-  private(set) var registers: [Register] = []
+  package private(set) var registers: [Register] = []
   /// The operations whose values have another form than the protocol's, by their completions if they have one.
-  private(set) var malformed: [Int] = []
+  package private(set) var malformed: [Int] = []
   /// The keys of writes that could not be read: nobody knows what they hold.
   private var keysWithUnreadWrites: Set<Int32> = []
   /// Whether the key of such a write could not be read either.
@@ -22,7 +22,7 @@ struct RegisterHistories {
   private let initial: InitialValues
 
   /// - Complexity: O(length of the history).
-  init(_ history: History, initial: InitialValues = InitialValues()) {
+  package init(_ history: History, initial: InitialValues = InitialValues()) {
     self.initial = initial
     arguments = RegisterArguments(history)
     // By entry of the history: the register and the operation that it completes.
@@ -96,8 +96,13 @@ struct RegisterHistories {
     case cas
   }
 
+  package func name(of register: Register) -> String {
+    let key = text(register.key)
+    return arguments.isKeyed && key != "null" ? "key \(key)" : "the register"
+  }
+
   /// A value as text that fits a sentence.
-  func text(_ value: Int32) -> String { arguments.values.value(value).excerpt }
+  package func text(_ value: Int32) -> String { arguments.values.value(value).excerpt }
 }
 
 extension Operation {

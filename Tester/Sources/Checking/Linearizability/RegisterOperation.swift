@@ -1,25 +1,25 @@
 /// An operation on one register that can matter to its linearizability: one that took effect, or may have.
 ///
 /// Values are interned: equal numbers are equal values.
-struct RegisterOperation: Equatable {
-  enum Function: UInt8 {
+package struct RegisterOperation: Equatable {
+  package enum Function: UInt8 {
     case read
     case write
     case cas
   }
 
-  var function: Function
+  package var function: Function
   /// The value that the register must have: the one read, or the one that a compare-and-set compares with.
   /// Any, ``anyValue``, for a write.
-  var expected: Int32
+  package var expected: Int32
   /// The value that the register has afterwards; ``anyValue`` for a read, which changes nothing.
-  var written: Int32
+  package var written: Int32
   /// The index of the invocation in the history.
-  var invocation: Int32
+  package var invocation: Int32
   /// The index of the completion in the history; ``never`` if the outcome is unknown.
   var completion: Int32
 
-  static let anyValue: Int32 = -1
+  package static let anyValue: Int32 = -1
   static let never = Int32.max
 
   static func read(_ value: Int32, _ invocation: Int32, _ completion: Int32) -> RegisterOperation {
@@ -41,14 +41,14 @@ struct RegisterOperation: Equatable {
 
   /// Whether it is known to have taken effect, between its invocation and its completion. Otherwise it took
   /// effect at any time after its invocation, or never.
-  var isDefinite: Bool { completion != Self.never }
+  package var isDefinite: Bool { completion != Self.never }
 
   /// The index in the history of its completion, or of its invocation if the outcome is unknown.
-  var lastEvent: Int32 { isDefinite ? completion : invocation }
+  package var lastEvent: Int32 { isDefinite ? completion : invocation }
 
   /// Whether it leaves the register as it found it: a read, or a compare-and-set to the same value.
-  var changesNothing: Bool { function == .read || (function == .cas && expected == written) }
+  package var changesNothing: Bool { function == .read || (function == .cas && expected == written) }
 
   /// Whether it needs the register to have a certain value.
-  var observes: Bool { function != .write }
+  package var observes: Bool { function != .write }
 }

@@ -2,7 +2,7 @@
 ///
 /// Operations that failed are not among them: they did not happen. Reads of unknown outcome are not either:
 /// they claim nothing. A read that failed because there was no such key has read the initial value.
-struct RegisterTrace {
+package struct RegisterTrace {
   /// An invocation, or the completion of an operation that took effect.
   struct Event: Equatable {
     private let code: Int32
@@ -16,11 +16,11 @@ struct RegisterTrace {
   }
 
   /// In the order of their invocations.
-  private(set) var operations: [RegisterOperation] = []
+  package private(set) var operations: [RegisterOperation] = []
   /// In the order of the history.
   private(set) var events: [Event] = []
   /// The value before the first operation takes effect.
-  let initial: Int32
+  package let initial: Int32
 
   init(initial: Int32) { self.initial = initial }
 

@@ -1,7 +1,7 @@
 import EddyHistory
 
 /// Whether the operations on one register can be ordered.
-enum RegisterVerdict: Equatable {
+package enum RegisterVerdict: Equatable {
   case linearizable
   /// This operation cannot be ordered together with what was invoked before it completed. It is the first such one, unless
   /// there were too many orders to try.
@@ -10,12 +10,12 @@ enum RegisterVerdict: Equatable {
   case undecided(configurations: Int)
 
   /// The number of configurations after which a search gives up: about a gigabyte of memory.
-  static let configurationLimit = 8_000_000
+  package static let configurationLimit = 8_000_000
 
   /// Judges the operations on one register.
   ///
   /// - Complexity: O(n log² n) if no value is written twice; else see ``ConfigurationSearch``.
-  init(_ trace: RegisterTrace, limit: Int = configurationLimit) {
+  package init(_ trace: RegisterTrace, limit: Int = configurationLimit) {
     guard let zones = UniqueValueZones(trace) else {
       self.init(searching: trace, limit: limit)
       return

@@ -104,6 +104,7 @@ extension Anomaly {
     "wrong-sum": ("wrong sum", "wrong sums"),
     "impossible-sum": ("impossible sum", "impossible sums"),
     "nonlinearizable": ("nonlinearizable key", "nonlinearizable keys"),
+    "nonsequential": ("violation of sequential consistency", "violations of sequential consistency"),
     "duplicate": ("duplicate record", "duplicate records"),
     "lost-write": ("lost write", "lost writes"),
     "lost-update": ("lost update", "lost updates"),

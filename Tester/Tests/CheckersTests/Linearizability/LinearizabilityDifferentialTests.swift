@@ -164,6 +164,14 @@ import Testing
     expectGreater(tally.impossible, 0)
   }
 
+  @Test(arguments: [(20, 100, 3_000)])
+  func timeoutsCostFewStatesPerOperation(clients: Int, values: Int, count: Int) throws {
+    var random = SeededGenerator(seed: UInt64(values))
+    let trace = RegisterTraces.clients(clients, operations: count, lost: count / 20, values: values, &random)
+    let order = try require(RegisterVerdict.linearization(of: trace, limit: 50 * count))
+    expectTrue(LinearizabilityReference.isLinearization(order, of: trace))
+  }
+
   @Test(arguments: [100] as [Int32])
   func moreThan64OperationsAtATimeAreJudged(count: Int32) {
     var operations = (0..<count).map { RegisterOperation.write($0 % 5 + 1, $0, 1000 + $0) }

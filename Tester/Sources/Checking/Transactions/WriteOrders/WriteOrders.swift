@@ -12,14 +12,11 @@ struct WriteOrders {
     case undecided
   }
 
-  /// The steps of a search: a few seconds for a short history, and more for each read and write.
-  private static let budget: (base: Int, perAccess: Int) = (300_000_000, 3_000)
-
   private let index: TransactionHistory
   private let history: History
   let transactions: RegisterTransactions
 
-  private var budget: Int { Self.budget.base + Self.budget.perAccess * transactions.accesses.count }
+  private var budget: Int { transactions.budget }
 
   /// Nil if a transaction contradicts itself, which only some models forbid.
   init?(_ index: TransactionHistory, _ history: History) {

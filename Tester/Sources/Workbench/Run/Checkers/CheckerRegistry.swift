@@ -66,6 +66,10 @@ package enum CheckerRegistry {
         name: "register", otherNames: ["cas-register"], adapter: RegisterAdapter(isSingle: true),
         parameters: [.initialValue], needsRealTime: { _ in true }, make: registers),
       Entry(
+        name: "seq-kv", otherNames: ["sequential"], adapter: RegisterAdapter(),
+        parameters: [.initialValue, .initialValues], needsClients: { _ in true },
+        make: { SequentialChecker(initialValues: $0.check.initial) }),
+      Entry(
         name: "kv", otherNames: ["strings"], adapter: StringAdapter(),
         parameters: [.initialValue, .initialValues],
         needsRealTime: { _ in true }, make: { StringChecker(initialValues: $0.check.initial) }),

@@ -54,7 +54,9 @@ struct ForcedOrders {
   }
 
   /// Returns the vertices in the order that is most likely legal.
-  mutating func infer(budget: Int) throws(Contradiction) -> [Int32] {
+  ///
+  /// - Parameter keepsOrder: Whether to stay near the order of the history instead.
+  mutating func infer(keepsOrder: Bool, budget: Int) throws(Contradiction) -> [Int32] {
     do {
       var open: [Int] = try linkCertainReads()
       order = try graph.sorted()
@@ -74,6 +76,7 @@ struct ForcedOrders {
       throw Contradiction(
         suspects: error.suspects, order: order.compactMap { graph.transaction(at: Int($0)) })
     }
+    guard !keepsOrder else { return order }
     let ranks: [Int] = clocks.ranks(in: graph, order)
     return order.sorted { ranks[Int($0)] < ranks[Int($1)] }
   }
@@ -81,7 +84,7 @@ struct ForcedOrders {
   /// Links the reads of values with a single writer. Returns the reads that ``constrain(_:)`` should look at.
   private mutating func linkCertainReads() throws(Contradiction) -> [Int] {
     var reads: [(Int, Int)] = []
-    for index in transactions.all.lazy.flatMap(\.reads) {
+    for index in transactions.all.lazy.filter(\.isAcknowledged).flatMap(\.reads) {
       let read: RegisterTransactions.Access = transactions.accesses[index]
       let own: ArraySlice<Int32> = transactions.writers[read.version]
       if own.count <= Self.choiceLimit { reads.append((read.key, index)) }

@@ -29,8 +29,12 @@ struct OrderSearch {
 
   private var work: Int { ownWork + forced.work + solver.work }
 
-  /// - Parameter budget: The number of steps that may still be taken. A step takes a few nanoseconds.
-  static func decide(_ transactions: RegisterTransactions, by rule: IsolationRule, budget: inout Int)
+  /// - Parameters:
+  ///   - keepsOrder: Whether to begin with the order of the history, as far as that is permitted.
+  ///   - budget: The number of steps that may still be taken. A step takes a few nanoseconds.
+  static func decide(
+    _ transactions: RegisterTransactions, by rule: IsolationRule, keepsOrder: Bool = false, budget: inout Int
+  )
     -> Outcome
   {
     var graph = PrecedenceGraph(transactions, rule)
@@ -40,21 +44,21 @@ struct OrderSearch {
       let chains: [[Int]] = exchange(&graph.chains, with: [])
       var steps: Int = min(budget, 200 * transactions.accesses.count)
       budget -= steps
-      let outcome: Outcome = decide(transactions, in: graph, budget: &steps)
+      let outcome: Outcome = decide(transactions, in: graph, keepsOrder: keepsOrder, budget: &steps)
       budget += steps
       guard case .undecided = outcome else { return outcome }
       graph.chains = chains
     }
-    return decide(transactions, in: graph, budget: &budget)
+    return decide(transactions, in: graph, keepsOrder: keepsOrder, budget: &budget)
   }
 
   private static func decide(
-    _ transactions: RegisterTransactions, in graph: PrecedenceGraph, budget: inout Int
+    _ transactions: RegisterTransactions, in graph: PrecedenceGraph, keepsOrder: Bool, budget: inout Int
   ) -> Outcome {
     budget -= 16 * transactions.accesses.count
     var forced = ForcedOrders(transactions, graph)
     do {
-      let order: [Int32] = try forced.infer(budget: budget)
+      let order: [Int32] = try forced.infer(keepsOrder: keepsOrder, budget: budget)
       var search = OrderSearch(forced, order)
       defer { budget -= search.work }
       return search.run(budget: budget)
@@ -112,7 +116,9 @@ struct OrderSearch {
     ownWork += reads.count + writes.count
     for index in reads where vertex == graph.snapshot(number) {
       let read: Access = transactions.accesses[index]
-      if store[read.key].version != read.version { return mend(read: index, after: store[read.key].writer) }
+      guard store[read.key].version != read.version else { continue }
+      guard transactions.all[number].isAcknowledged else { return nil }
+      return mend(read: index, after: store[read.key].writer, unless: [])
     }
     guard vertex == graph.commit(number) else { return nil }
     for index in writes where graph.hasSnapshots {
@@ -139,10 +145,12 @@ struct OrderSearch {
     firstPositions[later] - firstPositions[earlier]
   }
 
-  /// - Parameter intruder: The transaction whose write the read would see.
-  private mutating func mend(read index: Int, after intruder: Int) -> Bool {
+  /// - Parameters:
+  ///   - intruder: The transaction whose write the read would see.
+  ///   - otherwise: False literals, any of which would excuse the read.
+  private mutating func mend(read index: Int, after intruder: Int, unless otherwise: [Literal]) -> Bool {
     if let source = forced.sources[index] {
-      return mend(read: index, of: Int(source), after: intruder, unless: [])
+      return mend(read: index, of: Int(source), after: intruder, unless: otherwise)
     }
     let snapshot: Int = solver.order.position(graph.snapshot(transactions.accesses[index].transaction))
     let nearest: [(writer: Int, distance: Int)] = forced.possibleSources(of: transactions.accesses[index]).map
@@ -152,9 +160,10 @@ struct OrderSearch {
     }.sorted { $0.distance < $1.distance }
     let choices: [Literal] = nearest.map { solver.literal(read: index, saw: $0.writer) }
     guard let chosen = choices.firstIndex(where: { solver.value(of: $0) == true }) else {
-      return solver.satisfy(choices)
+      return solver.satisfy(choices + otherwise)
     }
-    return mend(read: index, of: nearest[chosen].writer, after: intruder, unless: [choices[chosen].negated])
+    return mend(
+      read: index, of: nearest[chosen].writer, after: intruder, unless: [choices[chosen].negated] + otherwise)
   }
 
   private mutating func mend(
@@ -163,6 +172,10 @@ struct OrderSearch {
     let snapshot: Int = graph.snapshot(transactions.accesses[index].transaction)
     if precedes(snapshot, commitOf: source) {
       return solver.satisfy([solver.literal(graph.commit(source), before: snapshot)] + otherwise)
+    }
+    if position(ofCommit: intruder) < position(ofCommit: source) {
+      // The source is a compare-and-set that has not found its value.
+      return mend(read: transactions.all[source].reads.lowerBound, after: intruder, unless: otherwise)
     }
     let commit: Int = graph.commit(intruder)
     var ways: [Literal] = [solver.literal(snapshot, before: commit)]

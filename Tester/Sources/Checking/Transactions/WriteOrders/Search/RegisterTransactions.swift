@@ -2,7 +2,8 @@ import EddyHistory
 
 /// Transactions over registers, reduced to the accesses that concern other transactions.
 ///
-/// A transaction of unknown outcome has no reads and precedes nothing, so it can come last. That is as good as an abort.
+/// A transaction of unknown outcome precedes nothing, so it can come last. That is as good as an abort. It has no reads,
+/// unless it is a compare-and-set, which writes its one key only if its read is right.
 struct RegisterTransactions {
   struct Transaction {
     /// Its number in the ``TransactionHistory``.
@@ -40,6 +41,9 @@ struct RegisterTransactions {
   private(set) var writers = Groups()
 
   var keyCount: Int { initialVersions.count }
+
+  /// The steps of a search: a few seconds for a short history, and more for each read and write.
+  var budget: Int { 300_000_000 + 3_000 * accesses.count }
 
   mutating func append(_ transaction: Transaction, reads: [Step], writes: [Step]) {
     var transaction: Transaction = transaction

@@ -1,0 +1,56 @@
+package import EddyHistory
+import EddyLinearizability
+package import EddyVerdicts
+
+/// Demands that the operations on registers are sequentially consistent: that they have one order which keeps the order
+/// of each client.
+///
+/// That is serializability with sessions, for transactions of one operation. Unlike linearizability, it cannot be checked
+/// key by key.
+package struct SequentialChecker: Checker {
+  /// The states of the search for a linearization of one key, which would also be a proof.
+  private static let linearizationLimit: Int = 2_000_000
+  private static let rule: IsolationRule = IsolationRule(hasSnapshots: false, order: .process)
+
+  private let initialValues: InitialValues
+
+  package init(initialValues: InitialValues = InitialValues()) { self.initialValues = initialValues }
+
+  package func check(_ history: History) -> CheckResult {
+    let registers: RegisterHistories = RegisterHistories(history, initial: initialValues)
+    if let entry: Int = registers.malformed.first {
+      return CheckResult.unknown(
+        "the value of the \(history[entry].sentence) is not [key, value].", cause: "malformed")
+    }
+    let calls: RegisterCalls = RegisterCalls(registers, history)
+    let observations: [RegisterCalls.Call] = calls.all.filter {
+      $0.operation.isDefinite && $0.operation.observes
+    }
+    guard !initialValues.isEmpty && !observations.isEmpty || calls.showsAWrite else {
+      return CheckResult(
+        .unknown, reason: "no client could have missed a write, so sequential consistency was not tested.",
+        needsMore: true)
+    }
+    let valid: CheckResult = CheckResult(.valid).covering("\(observations.count.counted("result")) compared")
+    let isLinearizable: Bool = registers.registers.allSatisfy {
+      RegisterVerdict($0.trace, limit: Self.linearizationLimit) == .linearizable
+    }
+    guard !isLinearizable else { return valid }
+    let transactions: RegisterTransactions = calls.transactions
+    // With few different values, the history's own order is the better guess. Otherwise that of the reads is.
+    for keepsOrder in [true, false] {
+      var budget: Int = transactions.budget / 2
+      switch OrderSearch.decide(transactions, by: Self.rule, keepsOrder: keepsOrder, budget: &budget) {
+      case .legal(let order) where calls.areExplained(by: order.uniqued()): return valid
+      case .impossible(let contradiction):
+        let core: ViolationCore = ViolationCore(
+          of: transactions, contradiction, by: Self.rule, budget: transactions.budget)
+        return CheckResult(.invalid, anomalies: [calls.anomaly(of: core.transactions)])
+      case .legal, .undecided: continue
+      }
+    }
+    return CheckResult.unknown(
+      "the checker found no violation, but also no sequential order of the operations. Write each value to a key only once.",
+      cause: "search")
+  }
+}
