@@ -79,9 +79,9 @@ import Testing
       let calls = calls(count: 5 + random.below(6), values: 2 + random.below(3), mistakes: 0.3, &random)
       let result = check(calls)
       verdicts.insert(result.validity)
-      expectTrue(
-        hasOrder(calls) ? result.validity == .valid || result.needsMore : result.validity == .invalid,
-        "\(calls)")
+      let isRight =
+        hasOrder(calls) ? result.validity == .valid || result.needsMore : result.validity == .invalid
+      expectTrue(isRight, "\(calls) \(result.reason ?? "")")
     }
     expectTrue(verdicts.isSuperset(of: [.valid, .invalid]))
   }

@@ -142,6 +142,27 @@ import Testing
     expectEqual(result.names.first, "duplicate")
   }
 
+  @Test(arguments: [(.info, []), (.fail, ["duplicate"])] as [(Operation.Kind, [String])])
+  func aMessageMayBeAtAsManyOffsetsAsItWasSent(outcome: Operation.Kind, names: [String]) {
+    let result = check {
+      $0.send(0, "a", 7, at: 0)
+      $0.poll(1, "a", (0, 7))
+      $0.send(2, "a", 7, outcome)
+      $0.send(0, "a", 7, at: 2)
+      $0.poll(1, "a", (1, 7), (2, 7))
+    }
+    expectEqual(result.names, names)
+  }
+
+  @Test func aLostMessageIsNotHiddenByAnEqualOne() {
+    let result = check {
+      $0.send(0, "a", 7, at: 0)
+      $0.send(0, "a", 7, at: 1)
+      $0.poll(1, "a", (1, 7))
+    }
+    expectEqual(result.names.first, "lost-write")
+  }
+
   @Test func whatIsNeverPolledThoughALaterMessageIsWasLost() {
     let result = lostWrite
     expectEqual(result.names, ["lost-write", "unseen"])

@@ -21,10 +21,10 @@ import Testing
           "\(generate) \(count) --seed \(seed) --values \(values) --timeouts \(seed % 2 == 0 ? 0.1 : 0) > history.jsonl && "
           + "'\(Files.executable("eddy"))' check history.jsonl $(\(generate) --flags)"
         let result = try output(of: "/bin/bash", ["-c", script], in: directory)
-        expectTrue(result.code == 0 || result.code == 2, "\(script): \(result.text)")
+        expectContains([0, 2], result.code, "\(script): \(result.text)")
         codes.insert(result.code)
       }
-      expectTrue(codes.contains(0))
+      expectContains(codes, 0)
     }
   }
 }

@@ -12,7 +12,7 @@ struct KafkaAnomalies {
 
   /// The observed state of a record.
   struct Status {
-    /// The last operation that sent it; nil if none did.
+    /// The first operation that sent it; nil if none did.
     var writer: Int?
     /// The first operation that polled it; nil if none did.
     var reader: Int?
@@ -43,7 +43,7 @@ struct KafkaAnomalies {
     var statuses = Array(repeating: Status(), count: history.records.count)
     for (index, operation) in history.operations.enumerated() {
       for write in operation.writes {
-        statuses[write.record].writer = index
+        if statuses[write.record].writer == nil { statuses[write.record].writer = index }
         if operation.outcome == .fail { statuses[write.record].isAborted = true }
       }
       for read in operation.reads.lazy.flatMap(\.sightings) {

@@ -3,7 +3,7 @@ import EddyWire
 
 /// A history of kafka clients, with keys and messages numbered.
 ///
-/// A *record* is a key with a message. It is sent at most once and may be polled many times.
+/// A *record* is a message that was sent to a key. It may be polled many times.
 struct KafkaHistory {
   /// A record in a send or a poll, with its offset if known.
   struct Sighting {
@@ -46,6 +46,8 @@ struct KafkaHistory {
   private(set) var keys: [String] = []
   /// By record: its key and its message.
   private(set) var records: [(key: Int, message: RawJSON)] = []
+  /// See ``RepeatedRecords/guessed``.
+  private(set) var guessed: Set<Int> = []
 
   private var keyNumbers = ByteTable()
   private var messages = JSONInterner()
@@ -56,6 +58,9 @@ struct KafkaHistory {
   init(_ history: History) {
     for entry in history.lastEntries {
       append(entry, invocation: history.partner(of: entry.index) ?? entry.index)
+    }
+    if let repeated = RepeatedRecords(self) {
+      (operations, records, guessed) = (repeated.operations, repeated.records, repeated.guessed)
     }
   }
 

@@ -32,19 +32,19 @@ struct RegisterCalls {
 
   private var initialValues: [Int32] { histories.registers.map(\.trace.initial) }
 
-  /// Whether a result is not the initial value, or follows its own client's write. Other results fit any store.
+  /// Whether a result is not the initial value, or follows a write of its own client. Other results fit any store.
   var showsAWrite: Bool {
     let initial: [Int32] = initialValues
-    var written: Set<[Int]> = []
+    var writers: Set<Int> = []
     return all.contains { call in
       guard call.operation.isDefinite else { return false }
-      defer { if !call.operation.changesNothing { written.insert([call.client, call.key]) } }
+      defer { if !call.operation.changesNothing { writers.insert(call.client) } }
       return call.operation.observes
-        && (call.operation.expected != initial[call.key] || written.contains([call.client, call.key]))
+        && (call.operation.expected != initial[call.key] || writers.contains(call.client))
     }
   }
 
-  /// A transaction for each call, with its index as the ID.
+  /// A transaction for each call, with its index as the ID. A read may take effect before its invocation.
   var transactions: RegisterTransactions {
     var versions: ByteTable = ByteTable()
     var transactions: RegisterTransactions = RegisterTransactions()
@@ -56,7 +56,8 @@ struct RegisterCalls {
       }
       transactions.append(
         RegisterTransactions.Transaction(
-          id: id, client: call.client, invocation: Int(operation.invocation),
+          id: id, client: call.client,
+          invocation: operation.function == .read ? -1 : Int(operation.invocation),
           completion: Int(operation.lastEvent),
           isAcknowledged: operation.isDefinite), reads: access(operation.expected),
         writes: access(operation.written))
@@ -103,7 +104,6 @@ struct RegisterCalls {
     let example: Anomaly.Example = Anomaly.Example(
       claim, steps: steps, operations: (wrong + shown.map(\.completion)).uniqued())
     return Anomaly("nonsequential", .stale, count: 1, example.explanation, examples: [example])
-      .beyondMaelstrom
   }
 
   private func words(_ transaction: RegisterTransactions.Transaction) -> String {

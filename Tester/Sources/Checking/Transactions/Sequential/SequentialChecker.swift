@@ -10,7 +10,6 @@ package import EddyVerdicts
 package struct SequentialChecker: Checker {
   /// The states of the search for a linearization of one key, which would also be a proof.
   private static let linearizationLimit: Int = 2_000_000
-  private static let rule: IsolationRule = IsolationRule(hasSnapshots: false, order: .process)
 
   private let initialValues: InitialValues
 
@@ -37,16 +36,17 @@ package struct SequentialChecker: Checker {
     }
     guard !isLinearizable else { return valid }
     let transactions: RegisterTransactions = calls.transactions
-    // With few different values, the history's own order is the better guess. Otherwise that of the reads is.
-    for keepsOrder in [true, false] {
-      var budget: Int = transactions.budget / 2
-      switch OrderSearch.decide(transactions, by: Self.rule, keepsOrder: keepsOrder, budget: &budget) {
-      case .legal(let order) where calls.areExplained(by: order.uniqued()): return valid
-      case .impossible(let contradiction):
+    // Many stores order their writes by real time, which leaves far less to search.
+    for order in [CycleOrder.realtime, .process] {
+      let rule: IsolationRule = IsolationRule(hasSnapshots: false, order: order)
+      var budget: Int = transactions.budget
+      switch OrderSearch.decide(transactions, by: rule, budget: &budget) {
+      case .legal(let witness) where calls.areExplained(by: witness.uniqued()): return valid
+      case .impossible(let contradiction) where order == .process:
         let core: ViolationCore = ViolationCore(
-          of: transactions, contradiction, by: Self.rule, budget: transactions.budget)
+          of: transactions, contradiction, by: rule, budget: transactions.budget)
         return CheckResult(.invalid, anomalies: [calls.anomaly(of: core.transactions)])
-      case .legal, .undecided: continue
+      case .legal, .impossible, .undecided: continue
       }
     }
     return CheckResult.unknown(

@@ -54,9 +54,7 @@ struct ForcedOrders {
   }
 
   /// Returns the vertices in the order that is most likely legal.
-  ///
-  /// - Parameter keepsOrder: Whether to stay near the order of the history instead.
-  mutating func infer(keepsOrder: Bool, budget: Int) throws(Contradiction) -> [Int32] {
+  mutating func infer(budget: Int) throws(Contradiction) -> [Int32] {
     do {
       var open: [Int] = try linkCertainReads()
       order = try graph.sorted()
@@ -76,7 +74,8 @@ struct ForcedOrders {
       throw Contradiction(
         suspects: error.suspects, order: order.compactMap { graph.transaction(at: Int($0)) })
     }
-    guard !keepsOrder else { return order }
+    // With real time, the order of the completions is the better guess.
+    guard !graph.hasInstants else { return order }
     let ranks: [Int] = clocks.ranks(in: graph, order)
     return order.sorted { ranks[Int($0)] < ranks[Int($1)] }
   }

@@ -29,11 +29,9 @@ struct OrderSearch {
 
   private var work: Int { ownWork + forced.work + solver.work }
 
-  /// - Parameters:
-  ///   - keepsOrder: Whether to begin with the order of the history, as far as that is permitted.
-  ///   - budget: The number of steps that may still be taken. A step takes a few nanoseconds.
+  /// - Parameter budget: The number of steps that may still be taken. A step takes a few nanoseconds.
   static func decide(
-    _ transactions: RegisterTransactions, by rule: IsolationRule, keepsOrder: Bool = false, budget: inout Int
+    _ transactions: RegisterTransactions, by rule: IsolationRule, budget: inout Int
   )
     -> Outcome
   {
@@ -44,21 +42,21 @@ struct OrderSearch {
       let chains: [[Int]] = exchange(&graph.chains, with: [])
       var steps: Int = min(budget, 200 * transactions.accesses.count)
       budget -= steps
-      let outcome: Outcome = decide(transactions, in: graph, keepsOrder: keepsOrder, budget: &steps)
+      let outcome: Outcome = decide(transactions, in: graph, budget: &steps)
       budget += steps
       guard case .undecided = outcome else { return outcome }
       graph.chains = chains
     }
-    return decide(transactions, in: graph, keepsOrder: keepsOrder, budget: &budget)
+    return decide(transactions, in: graph, budget: &budget)
   }
 
   private static func decide(
-    _ transactions: RegisterTransactions, in graph: PrecedenceGraph, keepsOrder: Bool, budget: inout Int
+    _ transactions: RegisterTransactions, in graph: PrecedenceGraph, budget: inout Int
   ) -> Outcome {
     budget -= 16 * transactions.accesses.count
     var forced = ForcedOrders(transactions, graph)
     do {
-      let order: [Int32] = try forced.infer(keepsOrder: keepsOrder, budget: budget)
+      let order: [Int32] = try forced.infer(budget: budget)
       var search = OrderSearch(forced, order)
       defer { budget -= search.work }
       return search.run(budget: budget)
