@@ -32,7 +32,7 @@ struct RegisterCalls {
 
   private var initialValues: [Int32] { histories.registers.map(\.trace.initial) }
 
-  /// Whether a result is not the initial value, or follows a write of its own client. Other results fit any store.
+  /// Whether a result is not the initial value, or follows a write of its own client. Other results need no write to be visible.
   var showsAWrite: Bool {
     let initial: [Int32] = initialValues
     var writers: Set<Int> = []

@@ -25,23 +25,22 @@ package struct SequentialChecker: Checker {
     let observations: [RegisterCalls.Call] = calls.all.filter {
       $0.operation.isDefinite && $0.operation.observes
     }
-    guard !initialValues.isEmpty && !observations.isEmpty || calls.showsAWrite else {
-      return CheckResult(
-        .unknown, reason: "no client could have missed a write, so sequential consistency was not tested.",
-        needsMore: true)
-    }
-    let valid: CheckResult = CheckResult(.valid).covering("\(observations.count.counted("result")) compared")
+    let isTested: Bool = !initialValues.isEmpty && !observations.isEmpty || calls.showsAWrite
+    let passed: CheckResult = CheckResult(
+      isTested ? .valid : .unknown,
+      reason: "no result depends on a write, so sequential consistency was not tested.", needsMore: true
+    ).covering("\(observations.count.counted("result")) compared")
     let isLinearizable: Bool = registers.registers.allSatisfy {
       RegisterVerdict($0.trace, limit: Self.linearizationLimit) == .linearizable
     }
-    guard !isLinearizable else { return valid }
+    guard !isLinearizable else { return passed }
     let transactions: RegisterTransactions = calls.transactions
     // Many stores order their writes by real time, which leaves far less to search.
     for order in [CycleOrder.realtime, .process] {
       let rule: IsolationRule = IsolationRule(hasSnapshots: false, order: order)
       var budget: Int = transactions.budget
       switch OrderSearch.decide(transactions, by: rule, budget: &budget) {
-      case .legal(let witness) where calls.areExplained(by: witness.uniqued()): return valid
+      case .legal(let witness) where calls.areExplained(by: witness.uniqued()): return passed
       case .impossible(let contradiction) where order == .process:
         let core: ViolationCore = ViolationCore(
           of: transactions, contradiction, by: rule, budget: transactions.budget)
