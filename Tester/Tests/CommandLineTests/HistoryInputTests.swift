@@ -128,6 +128,20 @@ import Testing
     expectContains(result.text, "no read succeeded")
   }
 
+  @Test(arguments: ["lin-kv", "seq-kv"]) func `the initial value of another key proves nothing`(
+    checker: String
+  ) throws {
+    let read = [("'f': 'read', 'value': ['x', null]", "'value': ['x', null]")]
+    try expectEqual(run("eddy check h --check \(checker) --initial-values '{\"z\": 1}'", read).code, 2)
+  }
+
+  @Test func `a session of seq-kv continues after a timeout`() throws {
+    let rows =
+      "client,f,key,value,type,start,end ada,write,x,1,ok,1,2 ada,read,y,,info,3,4 ada,read,x,null,ok,5,6"
+    let result = try run("printf '%s\\n' \(rows) > h.csv; eddy check h.csv --check seq-kv", [])
+    expectContains(result.text, "Process ada wrote 1 to key \"x\" (operation 1), then read null")
+  }
+
   @Test(arguments: ["-w", "--check"]) func `both flags reject a Jepsen history whose reads all fail`(
     flag: String
   ) throws {

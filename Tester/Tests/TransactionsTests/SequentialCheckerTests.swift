@@ -100,14 +100,16 @@ import Testing
     ]
     expectEqual(
       check(calls).anomalies.first?.examples.first?.explanation,
-      "No order of these 4 operations explains their results and keeps the order of each client. One client wrote 1 to "
+      "No order of these 4 operations explains their results and keeps the order of each client. Process 0 wrote 1 to "
         + "key 0 (operation 1), then wrote 2 to key 0 (operation 3), then may have changed key 0 from 1 to 3 (operation 4). "
-        + "Another client read 3 from key 0 (operation 7). No other operation wrote a value that these operations found."
+        + "Process 1 read 3 from key 0 (operation 7). "
+        + "No other operation that may have taken effect wrote a value that was found here."
     )
     expectEqual(check(calls + [Call(client: 2, key: 0, to: 1)]).validity, .valid)
   }
 
   @Test func readsOfTheInitialValueByOtherClientsProveNothing() {
+    expectEqual(check([Call(client: 0, key: 0, to: 1), Call(client: 0, key: 1, from: 0)]).validity, .unknown)
     expectEqual(check([Call(client: 0, key: 0, to: 1), Call(client: 1, key: 0, from: 0)]).validity, .unknown)
     expectEqual(check([Call(client: 0, key: 0, to: 1), Call(client: 0, key: 0, from: 0)]).validity, .invalid)
   }

@@ -63,7 +63,7 @@ public struct LinearizabilityChecker: Checker {
       "key-count": JSONValue(histories.registers.count), "failures": names(failures.map(\.register)),
     ]
     if !undecided.isEmpty { details["undecided"] = names(undecided) }
-    let tested = histories.registers.count { $0.trace.isTested(hasGivenValue: !initialValues.isEmpty) }
+    let tested = histories.registers.count { $0.trace.isTested(hasGivenValue: $0.hasGivenValue) }
     let observations = histories.registers.reduce(0) {
       $0 + $1.trace.operations.count { $0.isDefinite && $0.observes }
     }

@@ -7,6 +7,8 @@ package struct RegisterHistories {
   package struct Register {
     var key: Int32
     package var trace: RegisterTrace
+    /// Whether the user has given it an initial value other than `null`.
+    package let hasGivenValue: Bool
   }
 
   /// In the order in which the keys occur first.
@@ -50,7 +52,8 @@ package struct RegisterHistories {
     let given =
       initial.isEmpty ? nil : initial.value(of: arguments.isKeyed ? arguments.values.value(key) : nil)
     let first = given.map { arguments.values.id(of: $0) } ?? arguments.null()
-    registers.append(Register(key: key, trace: RegisterTrace(initial: first)))
+    registers.append(
+      Register(key: key, trace: RegisterTrace(initial: first), hasGivenValue: first != arguments.null()))
     return registers.count - 1
   }
 

@@ -154,6 +154,29 @@ import Testing
     expectEqual(result.names, names)
   }
 
+  @Test func equalMessagesThatTheOffsetsDoNotTellApartGiveNoVerdict() {
+    let retried = check {
+      $0.send(0, "a", 7, .info)
+      $0.poll(1, "a", (0, 7))
+      $0.send(2, "a", 7, at: 0)
+    }
+    expectEqual(retried.validity, .unknown)
+    for client in [0, 2] {
+      let shared = check {
+        $0.send(0, "a", 7, at: 0)
+        $0.send(client, "a", 7, at: 0)
+        $0.poll(1, "a", (0, 7))
+      }
+      expectEqual(shared.validity, .unknown)
+    }
+    let withoutOffsets = check {
+      $0.send(0, "a", 7, at: 0)
+      $0.send(0, "a", 7, at: 1)
+      $0.ok(1, "poll", #"[["poll"]]"#, #"[["poll",{"a":[7,7]}]]"#)
+    }
+    expectEqual(withoutOffsets.validity, .unknown)
+  }
+
   @Test func aLostMessageIsNotHiddenByAnEqualOne() {
     let result = check {
       $0.send(0, "a", 7, at: 0)

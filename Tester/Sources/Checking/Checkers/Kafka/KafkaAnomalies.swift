@@ -12,7 +12,7 @@ struct KafkaAnomalies {
 
   /// The observed state of a record.
   struct Status {
-    /// The first operation that sent it; nil if none did.
+    /// The operation that sent it; nil if none did.
     var writer: Int?
     /// The first operation that polled it; nil if none did.
     var reader: Int?
@@ -37,13 +37,17 @@ struct KafkaAnomalies {
     findUnseen()
   }
 
-  mutating func report(_ finding: KafkaFinding) { findings.append(finding) }
+  mutating func report(_ finding: KafkaFinding) {
+    if !finding.records.contains(where: { history.attributions[$0] == .doubtful }) {
+      findings.append(finding)
+    }
+  }
 
   private static func statuses(_ history: KafkaHistory) -> [Status] {
     var statuses = Array(repeating: Status(), count: history.records.count)
     for (index, operation) in history.operations.enumerated() {
       for write in operation.writes {
-        if statuses[write.record].writer == nil { statuses[write.record].writer = index }
+        statuses[write.record].writer = index
         if operation.outcome == .fail { statuses[write.record].isAborted = true }
       }
       for read in operation.reads.lazy.flatMap(\.sightings) {
@@ -138,7 +142,8 @@ extension KafkaAnomalies {
   /// Finds acknowledged records that no operation polled.
   private mutating func findUnseen() {
     var unseen: [Int: [Int]] = [:]
-    for (record, status) in statuses.enumerated() where !status.isRead {
+    for (record, status) in statuses.enumerated()
+    where !status.isRead && history.attributions[record] != .doubtful {
       guard let writer = status.writer, history.operations[writer].outcome == .ok else { continue }
       unseen[history.records[record].key, default: []].append(record)
     }

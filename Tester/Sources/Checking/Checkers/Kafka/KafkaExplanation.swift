@@ -117,7 +117,10 @@ extension KafkaExplanation {
     return
       "In key \(key), \(record) appears at \(finding.offsets.count) offsets. \(seen.joined(separator: " "))"
       + (writer.map { " The record was sent by \(cite($0))." } ?? "")
+      + (isRepeated ? " The other sends of an equal record are all at other offsets, or failed." : "")
   }
+
+  private var isRepeated: Bool { analysis.history.attributions[finding.records[0]] != nil }
 
   private mutating func polled() -> String { "In key \(key), \(operation(0)) returned \(record)" }
 
@@ -182,7 +185,7 @@ extension KafkaExplanation {
       case .short(nil): "no records for the key"
       case .short(let highest?): "nothing after offset \(highest)"
       }
-    let none = "No poll in the history returned \(record)."
+    let none = "No poll in the history returned \(record)\(isRepeated ? " at that offset" : "")."
     guard let start else { return "\(sent). However, \(cite(poll.operation)) returned \(result). \(none)" }
     return "\(sent). \(start) Then \(cite(poll.operation)) by the same client returned \(result). \(none)"
   }

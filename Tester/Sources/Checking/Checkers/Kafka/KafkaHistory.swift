@@ -46,8 +46,8 @@ struct KafkaHistory {
   private(set) var keys: [String] = []
   /// By record: its key and its message.
   private(set) var records: [(key: Int, message: RawJSON)] = []
-  /// See ``RepeatedRecords/guessed``.
-  private(set) var guessed: Set<Int> = []
+  /// By record, for messages that were sent several times.
+  private(set) var attributions: [Int: RepeatedRecords.Attribution] = [:]
 
   private var keyNumbers = ByteTable()
   private var messages = JSONInterner()
@@ -60,7 +60,7 @@ struct KafkaHistory {
       append(entry, invocation: history.partner(of: entry.index) ?? entry.index)
     }
     if let repeated = RepeatedRecords(self) {
-      (operations, records, guessed) = (repeated.operations, repeated.records, repeated.guessed)
+      (operations, records, attributions) = (repeated.operations, repeated.records, repeated.attributions)
     }
   }
 

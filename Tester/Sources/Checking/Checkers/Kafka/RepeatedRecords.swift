@@ -6,22 +6,33 @@ import EddyWire
 /// Its offset tells which send a poll has returned. An offset that no reply names belongs to a send of unknown outcome,
 /// as long as one is left.
 struct RepeatedRecords {
-  private typealias Unplaced = (record: Int, invocation: Int)
+  /// How sure it is which send has put a record at its offset.
+  enum Attribution {
+    case certain
+    /// It is one of several sends of unknown outcome.
+    case guessed
+    /// Nothing follows from the record: a poll lacks its offset, or two sends may share it, as a deduplicated retry does.
+    case doubtful
+  }
+
+  private typealias Send = (record: Int, invocation: Int)
 
   /// The sends of one message.
   private struct Sends {
-    var byOffset: [Int: Int] = [:]
+    var byOffset: [Int: Send] = [:]
     /// Those without an offset, in the order of their invocations.
-    var acknowledged: ArraySlice<Unplaced> = []
-    var unknown: ArraySlice<Unplaced> = []
-    /// The record of a polled message that no send explains: one that did not fail, if there is one.
-    var fallback: Int?
+    var acknowledged: ArraySlice<Send> = []
+    var unknown: ArraySlice<Send> = []
+    /// The first that did not fail.
+    var first: Int?
+    var all: [Int] = []
+    var isDoubtful: Bool = false
   }
 
   private(set) var operations: [KafkaHistory.ClientOperation]
   private(set) var records: [(key: Int, message: RawJSON)]
-  /// The records whose send is only one of those that may have put the message at its offset.
-  private(set) var guessed: Set<Int> = []
+  /// By record, for those of repeated messages.
+  private(set) var attributions: [Int: Attribution] = [:]
   /// By the number of the message's first record.
   private var sends: [Int: Sends] = [:]
 
@@ -41,6 +52,10 @@ struct RepeatedRecords {
         (key, sightings.map { polled($0, at: operations[index].index) })
       }
     }
+    // Any order gives the same attributions.
+    for own in sends.values where own.isDoubtful {
+      for record in own.all { attributions[record] = .doubtful }
+    }
   }
 
   private mutating func sent(_ sighting: KafkaHistory.Sighting, by operation: KafkaHistory.ClientOperation)
@@ -48,12 +63,17 @@ struct RepeatedRecords {
   {
     guard var own: Sends = sends.removeValue(forKey: sighting.record) else { return sighting }
     defer { sends[sighting.record] = own }
-    let record: Int = sighting.offset.flatMap { own.byOffset[$0] } ?? records.count
-    if record == records.count { records.append(records[sighting.record]) }
-    if operation.outcome != .fail || own.fallback == nil { own.fallback = record }
+    let record: Int = records.count
+    records.append(records[sighting.record])
+    own.all.append(record)
+    attributions[record] = .certain
+    if operation.outcome != .fail { own.first = own.first ?? record }
     switch (operation.outcome, sighting.offset) {
     case (.fail, _): break
-    case (_, let offset?): own.byOffset[offset] = record
+    case (_, let offset?):
+      if own.byOffset.updateValue((record, operation.invocation), forKey: offset) != nil {
+        own.isDoubtful = true
+      }
     case (.ok, nil): own.acknowledged.append((record, operation.invocation))
     case (_, nil): own.unknown.append((record, operation.invocation))
     }
@@ -65,13 +85,15 @@ struct RepeatedRecords {
   {
     guard var own: Sends = sends.removeValue(forKey: sighting.record) else { return sighting }
     defer { sends[sighting.record] = own }
-    var record: Int? = sighting.offset.flatMap { own.byOffset[$0] }
-    if record == nil {
+    var send: Send? = sighting.offset.flatMap { own.byOffset[$0] }
+    if let offset: Int = sighting.offset, send == nil {
       let isAcknowledged: Bool = own.acknowledged.first.map { $0.invocation < completion } ?? false
-      record = (isAcknowledged ? own.acknowledged.popFirst() : own.unknown.popFirst())?.record
-      if let record { guessed.insert(record) }
-      if let offset: Int = sighting.offset { own.byOffset[offset] = record }
+      send = isAcknowledged ? own.acknowledged.popFirst() : own.unknown.popFirst()
+      own.byOffset[offset] = send
+      if let send { attributions[send.record] = .guessed }
+    } else if send.map({ $0.invocation > completion && $0.record != own.first }) ?? true {
+      own.isDoubtful = true
     }
-    return KafkaHistory.Sighting(record: record ?? own.fallback ?? sighting.record, offset: sighting.offset)
+    return KafkaHistory.Sighting(record: send?.record ?? own.first ?? own.all[0], offset: sighting.offset)
   }
 }

@@ -14,33 +14,38 @@ struct RegisterCalls {
   /// In the order of their completions, those of unknown outcome at their invocations.
   let all: [Call]
   private let histories: RegisterHistories
+  private let history: History
 
   init(_ histories: RegisterHistories, _ history: History) {
     var clients: [Operation.Process: Int] = [:]
     var calls: [Call] = []
     for (key, register) in histories.registers.enumerated() {
       for operation in register.trace.operations {
-        let process: Operation.Process = history.process(of: Int(operation.invocation))
+        // In a file, a session continues after an unknown outcome.
+        let entry: Int = Int(operation.invocation)
+        let process: Operation.Process =
+          history.source.files.isEmpty ? history.process(of: entry) : .client(history.client(of: entry))
         let client: Int = clients[process] ?? clients.count
         clients[process] = client
         calls.append(Call(key: key, client: client, operation: operation))
       }
     }
     all = calls.sorted { $0.operation.lastEvent < $1.operation.lastEvent }
-    self.histories = histories
+    (self.histories, self.history) = (histories, history)
   }
 
   private var initialValues: [Int32] { histories.registers.map(\.trace.initial) }
 
-  /// Whether a result is not the initial value, or follows a write of its own client. Other results need no write to be visible.
+  /// Whether a store that drops every write would fail.
   var showsAWrite: Bool {
-    let initial: [Int32] = initialValues
-    var writers: Set<Int> = []
+    var written: Set<[Int]> = []
     return all.contains { call in
       guard call.operation.isDefinite else { return false }
-      defer { if !call.operation.changesNothing { writers.insert(call.client) } }
+      defer { if !call.operation.changesNothing { written.insert([call.client, call.key]) } }
+      let register: RegisterHistories.Register = histories.registers[call.key]
       return call.operation.observes
-        && (call.operation.expected != initial[call.key] || writers.contains(call.client))
+        && (register.hasGivenValue || call.operation.expected != register.trace.initial
+          || written.contains([call.client, call.key]))
     }
   }
 
@@ -88,21 +93,33 @@ struct RegisterCalls {
   /// Lists some of ``transactions`` that have no legal order, client by client.
   func anomaly(of core: RegisterTransactions) -> Anomaly {
     let shown: ArraySlice<RegisterTransactions.Transaction> = core.all.prefix(24)
-    var steps: [String] = shown.map(\.client).uniqued().enumerated().map { number, client in
-      let deeds: [String] = shown.filter { $0.client == client }.map(words)
-      return "\(number == 0 ? "One" : "Another") client \(deeds.joined(separator: ", then "))."
+    let registers: [RegisterHistories.Register] = shown.map { all[$0.id].key }.uniqued().map {
+      histories.registers[$0]
+    }
+    var steps: [String] = registers.filter(\.hasGivenValue).map {
+      "The initial value of \(histories.name(of: $0)) is \(histories.text($0.trace.initial))."
+    }
+    steps += shown.map(\.client).uniqued().map { client in
+      let own: [RegisterTransactions.Transaction] = shown.filter { $0.client == client }
+      let name: String = history.clientName(of: own[0].completion)
+      return "P\(name.dropFirst()) \(own.map(words).joined(separator: ", then "))."
     }
     if case let hidden = core.all.count - shown.count, hidden > 0 {
       steps.append("The violation involves \(hidden.counted("more operation")).")
     }
-    steps.append("No other operation wrote a value that these operations found.")
+    steps.append("No other operation that may have taken effect wrote a value that was found here.")
     let wrong: [Int] = core.all.filter { $0.isAcknowledged && !$0.reads.isEmpty }.suffix(1).map(\.completion)
     let claim: String =
       core.all.count == 1
-      ? "An operation found a value that nobody wrote."
+      ? "An operation found a value that nothing explains."
       : "No order of these \(core.all.count.grouped) operations explains their results and keeps the order of each client."
-    let example: Anomaly.Example = Anomaly.Example(
+    var example: Anomaly.Example = Anomaly.Example(
       claim, steps: steps, operations: (wrong + shown.map(\.completion)).uniqued())
+    if core.all.count == 1 {
+      example.remarks.append(
+        "If this is the initial value, specify it with --initial-value. If a failed write may have taken effect, record it as `info`."
+      )
+    }
     return Anomaly("nonsequential", .stale, count: 1, example.explanation, examples: [example])
   }
 

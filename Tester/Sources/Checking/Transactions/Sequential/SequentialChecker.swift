@@ -25,9 +25,8 @@ package struct SequentialChecker: Checker {
     let observations: [RegisterCalls.Call] = calls.all.filter {
       $0.operation.isDefinite && $0.operation.observes
     }
-    let isTested: Bool = !initialValues.isEmpty && !observations.isEmpty || calls.showsAWrite
     let passed: CheckResult = CheckResult(
-      isTested ? .valid : .unknown,
+      calls.showsAWrite ? .valid : .unknown,
       reason: "no result depends on a write, so sequential consistency was not tested.", needsMore: true
     ).covering("\(observations.count.counted("result")) compared")
     let isLinearizable: Bool = registers.registers.allSatisfy {

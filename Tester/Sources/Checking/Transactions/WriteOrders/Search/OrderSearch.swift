@@ -116,7 +116,7 @@ struct OrderSearch {
       let read: Access = transactions.accesses[index]
       guard store[read.key].version != read.version else { continue }
       guard transactions.all[number].isAcknowledged else { return nil }
-      return mend(read: index, after: store[read.key].writer, unless: [])
+      return mend(read: index, after: store[read.key].writer)
     }
     guard vertex == graph.commit(number) else { return nil }
     for index in writes where graph.hasSnapshots {
@@ -143,38 +143,49 @@ struct OrderSearch {
     firstPositions[later] - firstPositions[earlier]
   }
 
-  /// - Parameters:
-  ///   - intruder: The transaction whose write the read would see.
-  ///   - otherwise: False literals, any of which would excuse the read.
-  private mutating func mend(read index: Int, after intruder: Int, unless otherwise: [Literal]) -> Bool {
-    if let source = forced.sources[index] {
-      return mend(read: index, of: Int(source), after: intruder, unless: otherwise)
+  /// - Parameter intruder: The transaction whose write the read would see.
+  private mutating func mend(read first: Int, after intruder: Int) -> Bool {
+    // False literals, any of which would excuse the read.
+    var (index, otherwise): (Int, [Literal]) = (first, [])
+    while true {
+      let writer: Int
+      if let source = forced.sources[index] {
+        writer = Int(source)
+      } else {
+        let writers: [Int] = likeliestSources(of: index, after: intruder)
+        let choices: [Literal] = writers.map { solver.literal(read: index, saw: $0) }
+        guard let chosen = choices.firstIndex(where: { solver.value(of: $0) == true }) else {
+          return solver.satisfy(choices + otherwise)
+        }
+        writer = writers[chosen]
+        otherwise.append(choices[chosen].negated)
+      }
+      let snapshot: Int = graph.snapshot(transactions.accesses[index].transaction)
+      if precedes(snapshot, commitOf: writer) {
+        return solver.satisfy([solver.literal(graph.commit(writer), before: snapshot)] + otherwise)
+      }
+      guard position(ofCommit: intruder) < position(ofCommit: writer) else {
+        return move(intruder, fromBetween: writer, and: snapshot, unless: otherwise)
+      }
+      // The writer is a compare-and-set that has not found its value.
+      index = transactions.all[writer].reads.lowerBound
+      ownWork += 64
     }
+  }
+
+  private mutating func likeliestSources(of index: Int, after intruder: Int) -> [Int] {
     let snapshot: Int = solver.order.position(graph.snapshot(transactions.accesses[index].transaction))
-    let nearest: [(writer: Int, distance: Int)] = forced.possibleSources(of: transactions.accesses[index]).map
+    let sources: [(writer: Int, distance: Int)] = forced.possibleSources(of: transactions.accesses[index]).map
     {
       let commit: Int = position(ofCommit: $0)
       return ($0, commit > snapshot ? commit - snapshot : position(ofCommit: intruder) - commit)
-    }.sorted { $0.distance < $1.distance }
-    let choices: [Literal] = nearest.map { solver.literal(read: index, saw: $0.writer) }
-    guard let chosen = choices.firstIndex(where: { solver.value(of: $0) == true }) else {
-      return solver.satisfy(choices + otherwise)
     }
-    return mend(
-      read: index, of: nearest[chosen].writer, after: intruder, unless: [choices[chosen].negated] + otherwise)
+    return sources.sorted { $0.distance < $1.distance }.map(\.writer)
   }
 
-  private mutating func mend(
-    read index: Int, of source: Int, after intruder: Int, unless otherwise: [Literal]
+  private mutating func move(
+    _ intruder: Int, fromBetween source: Int, and snapshot: Int, unless otherwise: [Literal]
   ) -> Bool {
-    let snapshot: Int = graph.snapshot(transactions.accesses[index].transaction)
-    if precedes(snapshot, commitOf: source) {
-      return solver.satisfy([solver.literal(graph.commit(source), before: snapshot)] + otherwise)
-    }
-    if position(ofCommit: intruder) < position(ofCommit: source) {
-      // The source is a compare-and-set that has not found its value.
-      return mend(read: transactions.all[source].reads.lowerBound, after: intruder, unless: otherwise)
-    }
     let commit: Int = graph.commit(intruder)
     var ways: [Literal] = [solver.literal(snapshot, before: commit)]
     if source != ForcedOrders.nobody {
