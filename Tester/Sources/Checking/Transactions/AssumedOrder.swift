@@ -34,15 +34,15 @@ extension TransactionHistory {
   /// Nobody need know which is older: the transaction saw the writer of one and missed that of the other.
   func ordersOfRereads() -> [AssumedOrder] {
     var orders: [AssumedOrder] = []
+    var lastReads: TransactionNotes<Int> = TransactionNotes()
     for (id, transaction) in transactions.enumerated() where transaction.status == .committed {
-      let reads = accesses(of: id).filter { !$0.isWrite && $0.isExternal }
-      for (place, read) in reads.enumerated() {
-        let earlier = reads[..<place].last { key(of: $0.version) == key(of: read.version) }
-        guard let earlier, let writer = committedWriter(of: earlier.version),
-          let other = committedWriter(of: read.version), writer != other
+      for read in accesses(of: id) where !read.isWrite && read.isExternal {
+        guard let earlier: Int = exchange(&lastReads[key(of: read.version), in: id], with: read.version),
+          let writer = committedWriter(of: earlier), let other = committedWriter(of: read.version),
+          writer != other
         else { continue }
         orders.append(
-          AssumedOrder(older: earlier.version, newer: read.version, basis: .rereads, witnesses: (id, id)))
+          AssumedOrder(older: earlier, newer: read.version, basis: .rereads, witnesses: (id, id)))
       }
     }
     return orders
@@ -87,16 +87,21 @@ private struct OrdersOfTime {
 
   init(index: TransactionHistory) {
     self.index = index
+    var (firstReads, writes): (TransactionNotes<Int>, TransactionNotes<Int>) = (.init(), .init())
     for id in index.transactions.indices where index.hasTakenEffect(id) {
-      let own = index.accesses(of: id)
-      for access in own where access.isExternal {
-        let key = index.key(of: access.version)
-        let ofKey = own.filter { $0.isExternal && index.key(of: $0.version) == key }
+      let own = index.accesses(of: id).lazy.filter(\.isExternal)
+      for access in own {
+        let key: Int = index.key(of: access.version)
+        if access.isWrite { writes[key, in: id] = access.version }
+        if !access.isWrite, firstReads[key, in: id] == nil { firstReads[key, in: id] = access.version }
+      }
+      for access in own {
+        let key: Int = index.key(of: access.version)
         // One for each key, at its first read if there is one.
-        guard (ofKey.first { !$0.isWrite } ?? access).version == access.version else { continue }
-        let other = access.isWrite ? nil : ofKey.first(where: \.isWrite)
+        guard firstReads[key, in: id] ?? access.version == access.version else { continue }
         accesses.append(
-          KeyAccess(key: key, transaction: id, first: access.version, last: other?.version ?? access.version))
+          KeyAccess(
+            key: key, transaction: id, first: access.version, last: writes[key, in: id] ?? access.version))
       }
     }
   }

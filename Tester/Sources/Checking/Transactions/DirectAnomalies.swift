@@ -1,3 +1,5 @@
+import EddyHistory
+
 /// The anomalies that are found without a dependency graph.
 struct DirectAnomalies {
   /// An occurrence of an anomaly.
@@ -81,18 +83,23 @@ extension DirectAnomalies {
   }
 
   private mutating func findLostUpdates(_ index: TransactionHistory) {
-    for version in index.versions.indices {
-      let readers = index.readers(of: version)
-      guard readers.count > 1, !index.versions[version].isAmbiguous else { continue }
-      let key = index.key(of: version)
-      // What a register was set to before the read may be older than the version read.
-      let mayBeOlder = index.type == .register && !index.versions[version].isInitial
-      let updaters = readers.lazy.map { Int($0) }.filter { reader in
-        index.accesses(of: reader).drop { mayBeOlder && ($0.isWrite || $0.version != version) }.contains {
-          $0.isWrite && index.key(of: $0.version) == key
-        }
+    var lastWrites: TransactionNotes<Int> = TransactionNotes()
+    var updates: [(Int, Int)] = []
+    for (id, transaction) in index.transactions.enumerated() where transaction.status == .committed {
+      let accesses: ArraySlice<TransactionHistory.Access> = index.accesses(of: id)
+      for (place, write) in zip(accesses.indices, accesses) where write.isWrite {
+        lastWrites[index.key(of: write.version), in: id] = place
       }
-      if updaters.count > 1 { add(.lostUpdate(version: version, transactions: Array(updaters)), .lostUpdate) }
+      for (place, read) in zip(accesses.indices, accesses) where !read.isWrite && read.isExternal {
+        let version: TransactionHistory.Version = index.versions[read.version]
+        guard let write: Int = lastWrites[version.key, in: id], !version.isAmbiguous else { continue }
+        // What a register was set to before the read may be older than the version read.
+        if write > place || index.type == .list || version.isInitial { updates.append((read.version, id)) }
+      }
+    }
+    let updaters: Groups = Groups(count: index.versions.count, updates)
+    for version in index.versions.indices where updaters[version].count > 1 {
+      add(.lostUpdate(version: version, transactions: updaters[version].map(Int.init)), .lostUpdate)
     }
   }
 }
@@ -101,7 +108,7 @@ extension DirectAnomalies {
 
 extension DirectAnomalies {
   /// - Parameter isSought: Whether to look for an anomaly that only some models forbid.
-  /// - Complexity: O(accesses), as long as transactions are short.
+  /// - Complexity: O(accesses).
   init(
     registers index: TransactionHistory, _ versions: VersionOrder, isSought: (TransactionAnomaly) -> Bool
   ) {
@@ -109,9 +116,7 @@ extension DirectAnomalies {
     forEachRead(index) { $0.checkRead(by: $1, $2, index) }
     findFutureReads(index)
     findIntermediateReads(index)
-    for (id, transaction) in index.transactions.enumerated() where transaction.status == .committed {
-      checkConsistency(of: id, index)
-    }
+    findInconsistentReads(index)
     findLostUpdates(index)
     for kind in [CycleKind.vanishedWrites, .fracturedRead] where isSought(.cycle(kind, .data)) {
       findPartialViews(index, kind) { read, written in
@@ -138,26 +143,27 @@ extension DirectAnomalies {
 
   /// Adds the first read of each committed transaction that returned what it wrote only later.
   private mutating func findFutureReads(_ index: TransactionHistory) {
+    var isWritten: TransactionNotes<Bool> = TransactionNotes()
     for (id, transaction) in index.transactions.enumerated() where transaction.status == .committed {
-      let accesses = index.accesses(of: id)
-      let read = zip(accesses.indices, accesses).first { place, access in
-        !access.isWrite && index.versions[access.version].writer == id
-          && !accesses[..<place].contains { $0.isWrite && $0.version == access.version }
+      for access in index.accesses(of: id) where index.versions[access.version].writer == id {
+        if access.isWrite { isWritten[access.version, in: id] = true }
+        guard isWritten[access.version, in: id] == nil else { continue }
+        add(.read(Read(reader: id, version: access.version)), .futureRead)
+        break
       }
-      if let read { add(.read(Read(reader: id, version: read.1.version)), .futureRead) }
     }
   }
 
-  /// Checks that each read agrees with the transaction's previous access of the key; records the first that
-  /// does not.
-  private mutating func checkConsistency(of reader: Int, _ index: TransactionHistory) {
-    let accesses = index.accesses(of: reader)
-    for (place, access) in zip(accesses.indices, accesses) where !access.isWrite {
-      let key = index.key(of: access.version)
-      let previous = accesses[..<place].last { index.key(of: $0.version) == key }
-      guard let previous, previous.version != access.version else { continue }
-      return add(
-        .read(Read(reader: reader, version: access.version, expected: previous.version)), .internal)
+  /// Adds the first read of each committed transaction that disagrees with its previous access of the key.
+  private mutating func findInconsistentReads(_ index: TransactionHistory) {
+    var latest: TransactionNotes<Int> = TransactionNotes()
+    for (id, transaction) in index.transactions.enumerated() where transaction.status == .committed {
+      for access in index.accesses(of: id) {
+        let previous: Int? = exchange(&latest[index.key(of: access.version), in: id], with: access.version)
+        guard !access.isWrite, let previous, previous != access.version else { continue }
+        add(.read(Read(reader: id, version: access.version, expected: previous)), .internal)
+        break
+      }
     }
   }
 }

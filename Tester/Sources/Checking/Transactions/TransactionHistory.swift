@@ -243,23 +243,33 @@ extension TransactionHistory {
   /// - Complexity: O(micro-operations).
   init(registers history: History, infersCommits: Bool) {
     self.init(.register)
-    load(history) { $0.addAccessesOfRegisters() }
+    var (lastWrites, known): (TransactionNotes<Int>, TransactionNotes<Bool>) = (.init(), .init())
+    load(history) { $0.addAccessesOfRegisters(&lastWrites, &known) }
     if infersCommits { noteObservedRegisters() }
     noteReaders()
   }
 
-  private mutating func addAccessesOfRegisters() {
-    let steps = reader.steps
-    let isCommitted = transactions[transactions.count - 1].status == .committed
+  /// - Parameters:
+  ///   - lastWrites: By key: the number of a step.
+  ///   - known: The versions that the transaction writes, or has read.
+  private mutating func addAccessesOfRegisters(
+    _ lastWrites: inout TransactionNotes<Int>, _ known: inout TransactionNotes<Bool>
+  ) {
+    let (steps, id): ([TransactionReader.Step], Int) = (reader.steps, transactions.count - 1)
+    let isCommitted: Bool = transactions[id].status == .committed
+    let start: Int = allAccesses.count
+    for (index, step) in steps.enumerated() where step.isWrite { lastWrites[step.key, in: id] = index }
     for (index, step) in steps.enumerated() where step.isWrite || isCommitted {
-      let isExternal =
-        step.isWrite
-        ? !steps[(index + 1)...].contains { $0.isWrite && $0.key == step.key }
-        : !steps.contains { $0.isWrite && $0.key == step.key && $0.value == step.value }
-          && !steps[..<index].contains(step)
       let value: Int? = if case .single(let value) = step.value { value } else { nil }
-      let version = version(key: step.key, value: value)
-      append(Access(version: version, isWrite: step.isWrite, isExternal: isExternal))
+      let version: Int = version(key: step.key, value: value)
+      if step.isWrite { known[version, in: id] = true }
+      append(
+        Access(version: version, isWrite: step.isWrite, isExternal: lastWrites[step.key, in: id] == index))
+    }
+    for place in start..<allAccesses.count where !allAccesses[place].isWrite {
+      let version: Int = allAccesses[place].version
+      allAccesses[place] = Access(version: version, isWrite: false, isExternal: known[version, in: id] == nil)
+      known[version, in: id] = true
     }
   }
 

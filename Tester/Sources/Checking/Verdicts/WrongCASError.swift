@@ -35,7 +35,10 @@ package struct WrongCASError {
   ) -> [WrongCASError] {
     let isCAS = history.entryLabels.map { $0.function == "cas" }
     let isWrite = history.entryLabels.map { $0.function == "write" }
-    guard isCAS.contains(true) else { return [] }
+    let hasErrors: Bool = history.indices.lazy.map(history.outline).contains {
+      $0.kind == .fail && $0.hasError && isCAS[$0.label]
+    }
+    guard hasErrors else { return [] }
     var registers: [Value: Register<Value>] = [:]
     var found: [WrongCASError] = []
     for index in history.indices {
