@@ -20,18 +20,17 @@ package struct EntrySelection: RandomAccessCollection {
       indices = nil
       return
     }
-    var chosen: Set<Int> = []
+    var isChosen: [Bool] = Array(repeating: false, count: history.count)
     func choose(around entry: Int, _ count: Int) {
       let start = Swift.max(0, Swift.min(entry - count / 2, history.count - count))
-      chosen.formUnion(start..<start + count)
+      for index in start..<start + count { isChosen[index] = true }
     }
     choose(around: focus.last ?? 0, Self.limit)
-    for entry in focus where history.indices.contains(entry) && !chosen.contains(entry) {
+    for entry in focus where history.indices.contains(entry) && !isChosen[entry] {
       choose(around: entry, Self.share)
     }
-    // Any order: the result is sorted. An operation is drawn whole.
-    let partners = chosen.compactMap { history.partner(of: $0) }
-    indices = chosen.union(partners).sorted()
+    // An operation is drawn whole.
+    indices = history.indices.filter { isChosen[$0] || history.partner(of: $0).map { isChosen[$0] } == true }
   }
 
   package var startIndex: Int { 0 }

@@ -1,6 +1,8 @@
 /// The failures that follow from the data, and that correct nodes give too: there is no such key, it has another value,
 /// or a transaction conflicts with another.
-package struct LegalAnswers {
+///
+/// It is a class so that asking it about each operation does not copy the history.
+package final class LegalAnswers: Sendable {
   /// The names of the errors, by function.
   private static let errors: [String: Set<String>] = [
     "read": ["key-does-not-exist"],
