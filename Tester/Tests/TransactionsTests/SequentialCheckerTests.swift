@@ -109,6 +109,7 @@ import Testing
   }
 
   @Test func readsOfTheInitialValueByOtherClientsProveNothing() {
+    expectEqual(check([Call(client: 0, key: 0, to: 0), Call(client: 0, key: 0, from: 0)]).validity, .unknown)
     expectEqual(check([Call(client: 0, key: 0, to: 1), Call(client: 0, key: 1, from: 0)]).validity, .unknown)
     expectEqual(check([Call(client: 0, key: 0, to: 1), Call(client: 1, key: 0, from: 0)]).validity, .unknown)
     expectEqual(check([Call(client: 0, key: 0, to: 1), Call(client: 0, key: 0, from: 0)]).validity, .invalid)

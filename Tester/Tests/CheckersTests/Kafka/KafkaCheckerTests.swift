@@ -169,12 +169,35 @@ import Testing
       }
       expectEqual(shared.validity, .unknown)
     }
+    let reordered = check {
+      $0.send(0, "a", 7, .info)
+      $0.send(0, "a", 8, at: 1)
+      $0.send(0, "a", 7, at: 0)
+      $0.poll(1, "a", (0, 7), (1, 8))
+    }
+    expectEqual(reordered.validity, .unknown)
     let withoutOffsets = check {
       $0.send(0, "a", 7, at: 0)
       $0.send(0, "a", 7, at: 1)
       $0.ok(1, "poll", #"[["poll"]]"#, #"[["poll",{"a":[7,7]}]]"#)
     }
     expectEqual(withoutOffsets.validity, .unknown)
+  }
+
+  @Test func equalMessagesDoNotHideCertainAnomalies() {
+    let shared = check {
+      $0.send(0, "a", 7, at: 0)
+      $0.send(2, "a", 7, at: 0)
+      $0.send(4, "a", 8, at: 0)
+      $0.poll(1, "a", (0, 8))
+    }
+    expectEqual(shared.names, ["inconsistent-offsets"])
+    let early = check {
+      $0.send(0, "a", 7, at: 0)
+      $0.poll(1, "a", (0, 7), (1, 7))
+      $0.send(0, "a", 7, at: 1)
+    }
+    expectEqual(early.names, ["G1c-realtime"])
   }
 
   @Test func aLostMessageIsNotHiddenByAnEqualOne() {

@@ -13,7 +13,6 @@ extension KafkaAnomalies {
   /// Where an operation saw a record. A reply without an offset has that of the log. Nil if that is unknown, or if the log has
   /// several for the record.
   private func position(_ sighting: KafkaHistory.Sighting, in operation: Int) -> Position? {
-    guard sighting.offset != nil || history.attributions[sighting.record] != .guessed else { return nil }
     let log = logs[history.records[sighting.record].key]
     let offset = sighting.offset ?? log.onlyOffset(of: sighting.record)
     guard let offset, log.index(ofOffset: offset) != nil else { return nil }

@@ -9,6 +9,8 @@ struct KafkaAnomalies {
   let history: KafkaHistory
   let logs: [KafkaLog]
   private(set) var findings: [KafkaFinding] = []
+  /// The first record with an anomaly that may come from confusing equal messages.
+  private(set) var undecidedRecord: Int?
 
   /// The observed state of a record.
   struct Status {
@@ -38,9 +40,14 @@ struct KafkaAnomalies {
   }
 
   mutating func report(_ finding: KafkaFinding) {
-    if !finding.records.contains(where: { history.attributions[$0] == .doubtful }) {
-      findings.append(finding)
+    // Equal messages never have one offset, so no guess explains that anomaly.
+    let isCertain: (Int) -> Bool = { [history] in
+      finding.kind == .inconsistentOffsets || history.attributions[$0] != .guessed
     }
+    guard let guessed: Int = finding.records.first(where: { !isCertain($0) }) else {
+      return findings.append(finding)
+    }
+    if !finding.kind.isAllowed { undecidedRecord = undecidedRecord ?? guessed }
   }
 
   private static func statuses(_ history: KafkaHistory) -> [Status] {
@@ -142,10 +149,13 @@ extension KafkaAnomalies {
   /// Finds acknowledged records that no operation polled.
   private mutating func findUnseen() {
     var unseen: [Int: [Int]] = [:]
-    for (record, status) in statuses.enumerated()
-    where !status.isRead && history.attributions[record] != .doubtful {
+    for (record, status) in statuses.enumerated() where !status.isRead {
       guard let writer = status.writer, history.operations[writer].outcome == .ok else { continue }
-      unseen[history.records[record].key, default: []].append(record)
+      if history.attributions[record] == .guessed {
+        undecidedRecord = undecidedRecord ?? record
+      } else {
+        unseen[history.records[record].key, default: []].append(record)
+      }
     }
     for (key, records) in unseen.sorted(by: { $0.key < $1.key }) {
       report(

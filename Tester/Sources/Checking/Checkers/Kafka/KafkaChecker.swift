@@ -24,11 +24,9 @@ public struct KafkaChecker: Checker {
     let polled = operations.reduce(0) {
       $1.outcome == .ok ? $1.reads.reduce($0) { $0 + $1.sightings.count } : $0
     }
-    let records = analysis.history.records
-    if isValid, let record = records.indices.first(where: { analysis.history.attributions[$0] == .doubtful })
-    {
+    if isValid, let record: Int = analysis.undecidedRecord {
       return CheckResult.unknown(
-        "several sends have the record \(records[record].message.excerpt), and the offsets do not tell them apart. "
+        "several sends have the record \(analysis.history.records[record].message.excerpt), and the offsets do not tell them apart. "
           + "Send each record to a key only once.", cause: "repeated")
     }
     return CheckResult(

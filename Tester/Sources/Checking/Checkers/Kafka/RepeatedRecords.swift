@@ -3,30 +3,24 @@ import EddyWire
 
 /// Makes each send of a message that clients sent to one key several times a record of its own.
 ///
-/// Its offset tells which send a poll has returned. An offset that no reply names belongs to a send of unknown outcome,
-/// as long as one is left.
+/// Its offset tells which send a poll has returned. An offset that no reply names is given to a send without one. That is
+/// a guess, so it can show that a history is right, but not that it is wrong.
 struct RepeatedRecords {
-  /// How sure it is which send has put a record at its offset.
   enum Attribution {
     case certain
-    /// It is one of several sends of unknown outcome.
+    /// A send of the message has no offset of its own, or a poll has returned it without one.
     case guessed
-    /// Nothing follows from the record: a poll lacks its offset, or two sends may share it, as a deduplicated retry does.
-    case doubtful
   }
 
-  private typealias Send = (record: Int, invocation: Int)
-
-  /// The sends of one message.
+  /// The records of one message.
   private struct Sends {
-    var byOffset: [Int: Send] = [:]
-    /// Those without an offset, in the order of their invocations.
-    var acknowledged: ArraySlice<Send> = []
-    var unknown: ArraySlice<Send> = []
-    /// The first that did not fail.
-    var first: Int?
     var all: [Int] = []
-    var isDoubtful: Bool = false
+    /// The first whose send did not fail.
+    var first: Int?
+    var byOffset: [Int: Int] = [:]
+    /// Those without an offset, in the order of their invocations.
+    var unplaced: ArraySlice<Int> = []
+    var attribution: Attribution = .certain
   }
 
   private(set) var operations: [KafkaHistory.ClientOperation]
@@ -45,55 +39,46 @@ struct RepeatedRecords {
     }
     guard !sends.isEmpty else { return nil }
     for index in operations.indices.sorted(by: { operations[$0].invocation < operations[$1].invocation }) {
-      operations[index].writes = operations[index].writes.map { sent($0, by: operations[index]) }
-    }
-    for index in operations.indices {
-      operations[index].reads = operations[index].reads.map { key, sightings in
-        (key, sightings.map { polled($0, at: operations[index].index) })
+      operations[index].writes = operations[index].writes.map {
+        sent($0, hasFailed: operations[index].outcome == .fail)
       }
     }
+    for index in operations.indices {
+      operations[index].reads = operations[index].reads.map { ($0.key, $0.sightings.map { polled($0) }) }
+    }
     // Any order gives the same attributions.
-    for own in sends.values where own.isDoubtful {
-      for record in own.all { attributions[record] = .doubtful }
+    for own in sends.values {
+      for record in own.all { attributions[record] = own.attribution }
     }
   }
 
-  private mutating func sent(_ sighting: KafkaHistory.Sighting, by operation: KafkaHistory.ClientOperation)
-    -> KafkaHistory.Sighting
-  {
+  private mutating func sent(_ sighting: KafkaHistory.Sighting, hasFailed: Bool) -> KafkaHistory.Sighting {
     guard var own: Sends = sends.removeValue(forKey: sighting.record) else { return sighting }
     defer { sends[sighting.record] = own }
     let record: Int = records.count
     records.append(records[sighting.record])
     own.all.append(record)
-    attributions[record] = .certain
-    if operation.outcome != .fail { own.first = own.first ?? record }
-    switch (operation.outcome, sighting.offset) {
-    case (.fail, _): break
-    case (_, let offset?):
-      if own.byOffset.updateValue((record, operation.invocation), forKey: offset) != nil {
-        own.isDoubtful = true
-      }
-    case (.ok, nil): own.acknowledged.append((record, operation.invocation))
-    case (_, nil): own.unknown.append((record, operation.invocation))
+    guard !hasFailed else { return KafkaHistory.Sighting(record: record) }
+    own.first = own.first ?? record
+    if let offset: Int = sighting.offset, own.byOffset[offset] == nil {
+      own.byOffset[offset] = record
+      return KafkaHistory.Sighting(record: record, offset: offset)
     }
-    return KafkaHistory.Sighting(record: record, offset: sighting.offset)
+    // A retry may rightly get the offset of the first attempt.
+    if sighting.offset == nil { own.unplaced.append(record) }
+    own.attribution = .guessed
+    return KafkaHistory.Sighting(record: record)
   }
 
-  /// - Parameter completion: The poll's index in the history.
-  private mutating func polled(_ sighting: KafkaHistory.Sighting, at completion: Int) -> KafkaHistory.Sighting
-  {
+  private mutating func polled(_ sighting: KafkaHistory.Sighting) -> KafkaHistory.Sighting {
     guard var own: Sends = sends.removeValue(forKey: sighting.record) else { return sighting }
     defer { sends[sighting.record] = own }
-    var send: Send? = sighting.offset.flatMap { own.byOffset[$0] }
-    if let offset: Int = sighting.offset, send == nil {
-      let isAcknowledged: Bool = own.acknowledged.first.map { $0.invocation < completion } ?? false
-      send = isAcknowledged ? own.acknowledged.popFirst() : own.unknown.popFirst()
-      own.byOffset[offset] = send
-      if let send { attributions[send.record] = .guessed }
-    } else if send.map({ $0.invocation > completion && $0.record != own.first }) ?? true {
-      own.isDoubtful = true
+    guard let offset: Int = sighting.offset else {
+      if own.first != nil { own.attribution = .guessed }
+      return KafkaHistory.Sighting(record: own.first ?? own.all[0])
     }
-    return KafkaHistory.Sighting(record: send?.record ?? own.first ?? own.all[0], offset: sighting.offset)
+    let record: Int = own.byOffset[offset] ?? own.unplaced.popFirst() ?? own.first ?? own.all[0]
+    own.byOffset[offset] = record
+    return KafkaHistory.Sighting(record: record, offset: offset)
   }
 }

@@ -36,15 +36,21 @@ struct RegisterCalls {
 
   private var initialValues: [Int32] { histories.registers.map(\.trace.initial) }
 
-  /// Whether a store that drops every write would fail.
+  /// Whether a store that never holds a value would fail.
   var showsAWrite: Bool {
     var written: Set<[Int]> = []
     return all.contains { call in
-      guard call.operation.isDefinite else { return false }
-      defer { if !call.operation.changesNothing { written.insert([call.client, call.key]) } }
-      let register: RegisterHistories.Register = histories.registers[call.key]
-      return call.operation.observes
-        && (register.hasGivenValue || call.operation.expected != register.trace.initial
+      let (operation, register): (RegisterOperation, RegisterHistories.Register) = (
+        call.operation, histories.registers[call.key]
+      )
+      guard operation.isDefinite else { return false }
+      defer {
+        if !operation.changesNothing, operation.written != register.trace.initial {
+          written.insert([call.client, call.key])
+        }
+      }
+      return operation.observes
+        && (register.hasGivenValue || operation.expected != register.trace.initial
           || written.contains([call.client, call.key]))
     }
   }
