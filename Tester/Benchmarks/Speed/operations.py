@@ -506,7 +506,7 @@ def main() -> None:
     parser.add_argument("--flags", action="store_true", help="print the flags for `eddy check` instead of a history")
     parser.add_argument("--timeouts", type=float, default=TIMEOUT_FRACTION, metavar="FRACTION",
                         help="the fraction of operations that time out (default: %(default)s)")
-    parser.add_argument("--values", type=int, metavar="COUNT", help="write only this many different values, instead of unique ones")
+    parser.add_argument("--values", type=int, metavar="COUNT", help="write only this many different values")
     parser.add_argument("--seed", type=int, default=1, help="the seed of all random choices (default: %(default)s)")
     arguments = parser.parse_args()
     if arguments.flags:
