@@ -7,7 +7,7 @@ package struct RegisterHistories {
   package struct Register {
     var key: Int32
     package var trace: RegisterTrace
-    /// Whether the user has given it an initial value other than `null`.
+    /// Whether the user has given it an initial value, which a read then tests.
     package let hasGivenValue: Bool
   }
 
@@ -53,7 +53,7 @@ package struct RegisterHistories {
       initial.isEmpty ? nil : initial.value(of: arguments.isKeyed ? arguments.values.value(key) : nil)
     let first = given.map { arguments.values.id(of: $0) } ?? arguments.null()
     registers.append(
-      Register(key: key, trace: RegisterTrace(initial: first), hasGivenValue: first != arguments.null()))
+      Register(key: key, trace: RegisterTrace(initial: first), hasGivenValue: given != nil))
     return registers.count - 1
   }
 

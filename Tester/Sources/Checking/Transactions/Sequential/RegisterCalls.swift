@@ -36,7 +36,7 @@ struct RegisterCalls {
 
   private var initialValues: [Int32] { histories.registers.map(\.trace.initial) }
 
-  /// Whether a store that never holds a value would fail.
+  /// Whether a result depends on a write, or on an initial value that the user has given.
   var showsAWrite: Bool {
     var written: Set<[Int]> = []
     return all.contains { call in
