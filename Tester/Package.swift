@@ -22,6 +22,8 @@ let settings: [SwiftSetting] = Context.environment["EDDY_TEST_BUILD"] == nil ? s
 let staticRuntime: LinkerSetting = .unsafeFlags([
   "-static-stdlib", "-l_FoundationCollections", "-l_FoundationCShims", "-lswiftSynchronization",
   "-Xclang-linker", "-static-libgcc", "-Xlinker", "--wrap=arc4random", "-Xlinker", "--wrap=mktemp",
+  // Swift would export all symbols, which keeps unused code in the program.
+  "-Xlinker", "--no-export-dynamic",
 ])
 
 typealias Dependencies = [Target.Dependency]
