@@ -56,11 +56,11 @@ struct SeededCalls {
     let (first, sum) = (numbers[0], numbers.reduce(0, +))
     switch checker {
     case "register": return (each { n, _ in [call("write", "\(n)"), call("read", nil, "\(n)")] }, "\(first)")
-    case "lin-kv", "kv":
+    case "lin-kv", "seq-kv", "kv":
       let calls = each { n, _ in
         [call("put", "['x', '\(n);']"), call("get", "['x', null]", "['x', '\(n);']")]
       }
-      return (calls, "['x', '\(first);']")
+      return (calls, "['x', '\(checker == "seq-kv" ? 1 : first);']")
     case "g-set", "broadcast":
       let adds = each { n, _ in [call(checker == "g-set" ? "add" : checker, "\(n)")] }
       return (adds + [call("read", nil, "\(numbers)", isFinal: true)], "\(Array(numbers.prefix(2)))")
