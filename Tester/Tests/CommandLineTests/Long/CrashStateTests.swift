@@ -45,7 +45,8 @@ import Testing
 
     @Test(arguments: ["lin-kv", "g-set"]) func theDaemonPassesAllStates(workload: String) throws {
       let (code, text) = try folder.eddy(
-        "simulate -w \(workload) --bin eddy-node --node-count 1 --time-limit 1 --rate 10 --swarm")
+        "simulate -w \(workload) --bin '\(Files.executable("eddy-node"))' --node-count 1 --time-limit 1 --rate 10 --swarm"
+      )
       expectEqual(code, 0, "\(text)")
       expectContains(text, "crash states")
     }
