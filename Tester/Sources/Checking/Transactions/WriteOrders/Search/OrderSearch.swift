@@ -21,7 +21,7 @@ struct OrderSearch {
   private let graph: PrecedenceGraph
   private var forced: ForcedOrders
   private var solver: ClauseSolver
-  /// By vertex: its position in the first order. Of two ways to mend a read, the search prefers the one nearer to that.
+  /// By vertex: its position in the first order. Of two ways to repair a read, the search prefers the one nearer to that.
   private let firstPositions: [Int32]
   private var store: [Cell]
   private var undoLog: [(position: Int, key: Int, old: Cell)] = []
@@ -103,7 +103,7 @@ struct OrderSearch {
     graph.transaction(at: Int(solver.order.vertices[position]))
   }
 
-  /// Returns nil if the vertex at a position is legal there. Otherwise mends the order, and returns whether that is possible.
+  /// Returns nil if the vertex at a position is legal there. Otherwise repairs the order, and returns whether that is possible.
   private mutating func execute(at position: Int) -> Bool? {
     let vertex = Int(solver.order.vertices[position])
     ownWork += 2
@@ -116,7 +116,7 @@ struct OrderSearch {
       let read: Access = transactions.accesses[index]
       guard store[read.key].version != read.version else { continue }
       guard transactions.all[number].isAcknowledged else { return nil }
-      return mend(read: index, after: store[read.key].writer)
+      return repair(read: index, after: store[read.key].writer)
     }
     guard vertex == graph.commit(number) else { return nil }
     for index in writes where graph.hasSnapshots {
@@ -144,7 +144,7 @@ struct OrderSearch {
   }
 
   /// - Parameter intruder: The transaction whose write the read would see.
-  private mutating func mend(read first: Int, after intruder: Int) -> Bool {
+  private mutating func repair(read first: Int, after intruder: Int) -> Bool {
     // False literals, any of which would excuse the read.
     var (index, otherwise): (Int, [Literal]) = (first, [])
     while true {
