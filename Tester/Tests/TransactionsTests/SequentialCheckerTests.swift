@@ -108,6 +108,21 @@ import Testing
     expectEqual(check(calls + [Call(client: 2, key: 0, to: 1)]).validity, .valid)
   }
 
+  @Test func aClientOfARunContinuesAfterAnUnknownOutcome() {
+    let lines = [
+      (0, "write", "[0,1]", Operation.Kind.ok), (0, "write", "[1,1]", .info), (1, "read", "[0,null]", .ok),
+    ]
+    let history = History(
+      lines.flatMap { process, function, value, outcome in
+        [.invoke, outcome].map {
+          Operation(
+            time: 0.ms, process: .client(process), kind: $0, function: function, value: value.json,
+            client: process == 0 ? nil : EntryLabel.name(ofFirstProcess: 0))
+        }
+      })
+    expectEqual(SequentialChecker().check(history).validity, .invalid)
+  }
+
   @Test func readsOfTheInitialValueByOtherClientsProveNothing() {
     expectEqual(check([Call(client: 0, key: 0, to: 0), Call(client: 0, key: 0, from: 0)]).validity, .unknown)
     expectEqual(check([Call(client: 0, key: 0, to: 1), Call(client: 0, key: 1, from: 0)]).validity, .unknown)

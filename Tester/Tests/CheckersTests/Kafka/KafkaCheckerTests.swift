@@ -198,6 +198,24 @@ import Testing
       $0.send(0, "a", 7, at: 1)
     }
     expectEqual(early.names, ["G1c-realtime"])
+    for (polled, name) in [("[1,8]", "lost-write"), ("[1,8],[0,7]", "int-nonmonotonic-poll")] {
+      let retried = check {
+        $0.send(0, "a", 7, .info)
+        $0.send(2, "a", 7, at: 0)
+        $0.send(2, "a", 8, at: 1)
+        $0.ok(1, "poll", #"[["poll"]]"#, #"[["poll",{"a":[\#(polled)]}]]"#)
+      }
+      expectEqual(retried.names.first, name)
+    }
+  }
+
+  @Test func aNegativeOffsetOfAnEqualMessageIsUnknown() {
+    let result = check {
+      $0.send(0, "a", 7, at: 0)
+      $0.send(0, "a", 7, at: -1)
+      $0.poll(1, "a", (0, 7), (1, 7))
+    }
+    expectEqual(result.validity, .valid)
   }
 
   @Test func aLostMessageIsNotHiddenByAnEqualOne() {

@@ -40,11 +40,11 @@ struct KafkaAnomalies {
   }
 
   mutating func report(_ finding: KafkaFinding) {
-    // Equal messages never have one offset, so no guess explains that anomaly.
-    let isCertain: (Int) -> Bool = { [history] in
-      finding.kind == .inconsistentOffsets || history.attributions[$0] != .guessed
-    }
-    guard let guessed: Int = finding.records.first(where: { !isCertain($0) }) else {
+    guard
+      let guessed: Int = finding.records.first(where: {
+        history.attributions[$0]?.proves(finding.kind) == false
+      })
+    else {
       return findings.append(finding)
     }
     if !finding.kind.isAllowed { undecidedRecord = undecidedRecord ?? guessed }

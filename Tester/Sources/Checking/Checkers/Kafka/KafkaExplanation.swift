@@ -50,7 +50,9 @@ struct KafkaExplanation {
   }
 
   private mutating func operation(_ place: Int) -> String { cite(finding.operations[place]) }
-  private var record: String { "record \(excerpt(finding.records[0]))" }
+  private var record: String {
+    "record \(excerpt(finding.records[0]))\(isRepeated ? " (one of several equal ones)" : "")"
+  }
 
   /// One of a pair, such as "offset 4 (record 17)".
   private func end(_ place: Int) -> String {

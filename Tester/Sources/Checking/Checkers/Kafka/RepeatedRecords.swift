@@ -8,15 +8,27 @@ import EddyWire
 struct RepeatedRecords {
   enum Attribution {
     case certain
-    /// A send of the message has no offset of its own, or a poll has returned it without one.
+    /// Its send has an offset, but an equal message without one may have got there first, as before a deduplicated retry.
+    case placed
+    /// Its send has no offset of its own, or a poll has returned the message without one.
     case guessed
+
+    /// Whether an anomaly of such a record holds whichever send was which.
+    func proves(_ kind: KafkaFinding.Kind) -> Bool {
+      switch kind {
+      // Equal messages never share an offset here.
+      case .inconsistentOffsets: true
+      case .nonmonotonicSend, .internalNonmonotonicSend, .prematureRead, .precommittedRead: self == .certain
+      default: self != .guessed
+      }
+    }
   }
 
   /// The records of one message.
   private struct Sends {
     var all: [Int] = []
-    /// The first whose send did not fail.
-    var first: Int?
+    /// The first whose send did not fail, and the first whose send has an offset.
+    var first, placed: Int?
     var byOffset: [Int: Int] = [:]
     /// Those without an offset, in the order of their invocations.
     var unplaced: ArraySlice<Int> = []
@@ -48,7 +60,7 @@ struct RepeatedRecords {
     }
     // Any order gives the same attributions.
     for own in sends.values {
-      for record in own.all { attributions[record] = own.attribution }
+      for record in own.all { attributions[record] = attributions[record] ?? own.attribution }
     }
   }
 
@@ -60,13 +72,15 @@ struct RepeatedRecords {
     own.all.append(record)
     guard !hasFailed else { return KafkaHistory.Sighting(record: record) }
     own.first = own.first ?? record
-    if let offset: Int = sighting.offset, own.byOffset[offset] == nil {
+    let given: Int? = sighting.offset.flatMap { $0 < 0 ? nil : $0 }
+    if let offset: Int = given, own.byOffset[offset] == nil {
+      own.placed = own.placed ?? record
       own.byOffset[offset] = record
       return KafkaHistory.Sighting(record: record, offset: offset)
     }
     // A retry may rightly get the offset of the first attempt.
-    if sighting.offset == nil { own.unplaced.append(record) }
-    own.attribution = .guessed
+    if given == nil { own.unplaced.append(record) }
+    (attributions[record], own.attribution) = (.guessed, .placed)
     return KafkaHistory.Sighting(record: record)
   }
 
@@ -75,7 +89,7 @@ struct RepeatedRecords {
     defer { sends[sighting.record] = own }
     guard let offset: Int = sighting.offset else {
       if own.first != nil { own.attribution = .guessed }
-      return KafkaHistory.Sighting(record: own.first ?? own.all[0])
+      return KafkaHistory.Sighting(record: own.placed ?? own.first ?? own.all[0])
     }
     let record: Int = own.byOffset[offset] ?? own.unplaced.popFirst() ?? own.first ?? own.all[0]
     own.byOffset[offset] = record

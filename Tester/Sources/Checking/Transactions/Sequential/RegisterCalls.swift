@@ -17,16 +17,10 @@ struct RegisterCalls {
   private let history: History
 
   init(_ histories: RegisterHistories, _ history: History) {
-    var clients: [Operation.Process: Int] = [:]
     var calls: [Call] = []
     for (key, register) in histories.registers.enumerated() {
       for operation in register.trace.operations {
-        // In a file, a session continues after an unknown outcome.
-        let entry: Int = Int(operation.invocation)
-        let process: Operation.Process =
-          history.source.files.isEmpty ? history.process(of: entry) : .client(history.client(of: entry))
-        let client: Int = clients[process] ?? clients.count
-        clients[process] = client
+        let client: Int = history.client(of: Int(operation.invocation))
         calls.append(Call(key: key, client: client, operation: operation))
       }
     }
