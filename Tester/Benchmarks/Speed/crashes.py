@@ -30,13 +30,18 @@ def milliseconds_per_seed(command: list[str], directory: Path) -> float:
 
 
 def compare_git(other: str, directory: Path) -> tuple[float, float]:
-    own = milliseconds_per_seed([str(EDDY), "crash", COMMIT, "--setup", SETUP, "--after", CHECK], directory)
     (directory / "compose.yaml").write_text(COMPOSE)
     (directory / "test").mkdir()
     for name, line in {"first_setup": SETUP, "singleton_driver_git": COMMIT, "eventually_check": CHECK}.items():
         script = directory / "test" / name
         script.write_text(f"#!/bin/sh\ncd /data\n{line}\n")
         script.chmod(0o755)
+    # Both builds run the check in the same shell.
+    check = directory / "check"
+    check.write_text(f"#!/bin/sh\n{CHECK}\n")
+    check.chmod(0o755)
+    (directory / "repository").mkdir()
+    own = milliseconds_per_seed([str(EDDY), "crash", COMMIT, "--setup", SETUP, "--after", str(check)], directory / "repository")
     # Its swarm finds no sites in a test command, so each seed loses power at the commit's last step.
     fault = ["--disk-faults", "tear", "--fault", "on rename#1 of master.lock: power-loss it for 0.01"]
     return milliseconds_per_seed(
@@ -47,7 +52,8 @@ def compare_git(other: str, directory: Path) -> tuple[float, float]:
 def compare_xapian(other: str, directory: Path) -> tuple[float, float]:
     adapter = ["--", str(ROOT / "Examples/Stores/xapian_set.py"), "{dir}"]
     whole = milliseconds_per_seed([other, "simulate", *STORE, *SWEEP, "--seeds", "1..84", *adapter], directory)
-    own = milliseconds_per_seed([str(EDDY), "simulate", *STORE, *SWEEP, "--budget", "30", *adapter], directory)
+    # The whole sweep, because its first seeds include all faults that need a whole run.
+    own = milliseconds_per_seed([str(EDDY), "simulate", *STORE, *SWEEP, *adapter], directory)
     return whole, own
 
 
