@@ -12,8 +12,12 @@ extension SimulationOutcome {
     // A learner cannot add faults to a challenge, and need not survive them.
     guard !plan.options.hasFixedFlags else { return [] }
     let faults: [FaultRecord] = run.testedFaults
-    let diskFaults: [String] = (plan.disks?.faultNames ?? []).filter { name in
+    var diskFaults: [String] = (plan.disks?.faultNames ?? []).filter { name in
       run.evidence.items.contains { $0.name == "--\(PlanOption.diskFaults.name) \(name)" && $0.count > 0 }
+    }
+    // A crash state tears writes without the flag.
+    for case .loss(let changes, _) in run.disks.events.map(\.kind) where changes.contains(where: \.isTorn) {
+      diskFaults.append("tear")
     }
     let killsLoseData: Bool = diskFaults.contains("lose") || diskFaults.contains("tear")
     let kinds: [Fault] =

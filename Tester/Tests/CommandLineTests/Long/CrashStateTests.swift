@@ -12,7 +12,7 @@ import Testing
     init() throws {
       folder = try ProjectFolder(services: "")
       let nodes: String = TestPath.root.path + "/Tester/Tests/CommandLineTests/Nodes"
-      try folder.shell("rm compose.yaml; cp '\(nodes)/paging.py' '\(nodes)/saving.py' .")
+      try folder.shell("rm compose.yaml; cp '\(nodes)/paging.py' '\(nodes)/saving.py' '\(nodes)/early.py' .")
     }
 
     func simulate(_ flags: String, bug: String = "", program: String = "paging.py") throws -> (
@@ -49,6 +49,19 @@ import Testing
       )
       expectEqual(code, 0, "\(text)")
       expectContains(text, "crash states")
+    }
+
+    @Test func eachStateIsCheckedAgainstTheHistoryAtItsOwnCall() throws {
+      let (code, text) = try simulate(
+        "--swarm --skip-sites first-start --exclude-faults power-loss --no-reruns", program: "early.py")
+      expectEqual(code, 1, "\(text)")
+      // One state for each add.
+      expectContains(text, "21 seeds, 6 failing")
+    }
+
+    @Test func tornStatesAreNotListedAsNeverVaried() throws {
+      let (_, text) = try simulate("--swarm --skip-sites first-start --verbose")
+      expectLacks(String(try require(text.firstMatch(of: /Never varied: .*/), "\(text)").0), "torn writes")
     }
 
     @Test func tornStatesCanBeTakenOut() throws {
