@@ -191,7 +191,7 @@ import Testing
       $0.send(4, "a", 8, at: 0)
       $0.poll(1, "a", (0, 8))
     }
-    expectEqual(shared.names, ["inconsistent-offsets"])
+    expectEqual(shared.names, ["inconsistent-offsets", "lost-write", "unseen"])
     let early = check {
       $0.send(0, "a", 7, at: 0)
       $0.poll(1, "a", (0, 7), (1, 7))

@@ -60,7 +60,8 @@ import Testing
     }
 
     @Test func tornStatesAreNotListedAsNeverVaried() throws {
-      let (_, text) = try simulate("--swarm --skip-sites first-start --verbose")
+      let (_, text) = try simulate(
+        "--swarm --skip-sites first-start --verbose --no-reruns", bug: "synchronous")
       expectLacks(String(try require(text.firstMatch(of: /Never varied: .*/), "\(text)").0), "torn writes")
     }
 
