@@ -209,6 +209,17 @@ import Testing
     }
   }
 
+  @Test(
+    arguments: [(true, "7", .valid), (true, "7,7", .invalid), (false, "7,7", .unknown)]
+      as [(Bool, String, Validity)])
+  func aPollWithoutOffsetsNeedsThoseOfTheSends(isAcknowledged: Bool, polled: String, validity: Validity) {
+    let result = check {
+      if isAcknowledged { $0.send(0, "a", 7, at: 0) } else { $0.send(0, "a", 7, .info) }
+      $0.ok(1, "poll", #"[["poll"]]"#, #"[["poll",{"a":[\#(polled)]}]]"#)
+    }
+    expectEqual(result.validity, validity)
+  }
+
   @Test func aNegativeOffsetOfAnEqualMessageIsUnknown() {
     let result = check {
       $0.send(0, "a", 7, at: 0)

@@ -19,6 +19,13 @@ extension KafkaAnomalies {
     return Position(record: sighting.record, offset: offset, operation: operation)
   }
 
+  /// The first polled record whose offset no reply gives, so that nothing checks its order.
+  var unplacedRecord: Int? {
+    history.operations.lazy.flatMap(\.reads).flatMap(\.sightings).first {
+      $0.offset == nil && logs[history.records[$0.record].key].onlyOffset(of: $0.record) == nil
+    }?.record
+  }
+
   /// Reports two consecutive records of a client that are out of order, or that have others between.
   ///
   /// Records that share an offset have no order: the shared offset is the anomaly. A record with several offsets is a

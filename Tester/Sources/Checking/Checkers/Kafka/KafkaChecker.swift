@@ -29,6 +29,11 @@ public struct KafkaChecker: Checker {
         "several sends have the record \(analysis.history.records[record].message.excerpt), and the offsets do not tell them apart. "
           + "Send each record to a key only once.", cause: "repeated")
     }
+    if isValid, let record: Int = analysis.unplacedRecord {
+      return CheckResult.unknown(
+        "no reply gives the offset of the polled record \(analysis.history.records[record].message.excerpt), "
+          + "so its order was not checked. Record each polled record as [offset, record].", cause: "offsets")
+    }
     return CheckResult(
       !isValid ? .invalid : polled > 0 ? .valid : .unknown, details: report.details,
       anomalies: report.anomalies + listings,
