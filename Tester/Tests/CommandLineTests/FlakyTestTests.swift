@@ -71,6 +71,38 @@ import Testing
     #expect(text.contains(/The shortest delay that fails is about 1[01] ms/), "\(text)")
   }
 
+  @Test(.needs("cc")) func aSweepThatPassesSuggestsLongerDelaysWhichFindALongSleep() throws {
+    let source = Self.sleeper.replacing("10000", with: "600000")
+    let folder = try folder(["up.c": source], build: "cc -g -pthread -o up up.c")
+    try expectContains(folder.eddy("simulate --run ./up --swarm --seeds 11..16").text, "add --max-delay 1000")
+    let text = try search("./up", in: folder, "--swarm --max-delay 1000")
+    expectContains(text, "thread 2 starts late in `serve`")
+    #expect(text.contains(/The shortest delay that fails is about 6\d\d ms/), "\(text)")
+  }
+
+  @Test func aCommandThatAlwaysFailsEndsTheSweep() throws {
+    let run = try folder([:]).eddy("simulate --run 'echo (oops)' --swarm --seeds 1..100 -j 1 --no-reruns")
+    expectContains(run.text, "so this is not flaky")
+    expectContains(run.text, "10 of 100 seeds, 10 failing")
+    expectEqual(run.code, 1)
+  }
+
+  @Test(arguments: ["--as-given", "--as-given --random-schedule"])
+  func aBusyWaitPaysForItsLogLines(flags: String) throws {
+    let source = """
+      import sys, threading
+      done, count = threading.Event(), 0
+      threading.Timer(0.1, done.set).start()
+      while not done.is_set():
+          count += 1
+          print("waiting", file=sys.stderr)
+      assert count < 30_000, count
+      """
+    let run = try folder(["wait.py": source]).eddy("simulate --run 'python3 -IS wait.py' \(flags)")
+    expectEqual(run.code, 0, "\(run.text.suffix(1_000))")
+    expectContains(run.text, "reproducible: yes")
+  }
+
   @Test(arguments: [("echo one", true), ("true & true & wait", false)])
   func aSweepInWhichNothingVariedSaysSo(command: String, isSaid: Bool) throws {
     let run = try folder([:]).eddy("simulate --run '\(command)' --swarm --seeds 1..3")

@@ -195,7 +195,7 @@ import Testing
     let unknown = cause(conditions: all) { $0.removedConditions.isEmpty ? true : nil }
     expectEqual(
       unknown?.line,
-      "Likely cause: The failure needs no fault. Reruns have not ruled out slow nodes or clock jumps.")
+      "Likely cause: The search did not finish. It has not ruled out slow nodes or clock jumps.")
   }
 
   @Test func theCauseComesFirstAndItsFaultStandsOut() throws {

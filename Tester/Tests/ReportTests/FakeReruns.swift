@@ -3,7 +3,7 @@ import EddyCheckers
 /// Answers each rerun with the results that a test chooses.
 final class FakeReruns: Reruns {
   let conditionNames: [String]
-  let delaySiteCount = 0
+  var delays = DelaySummary()
   var diskCondition: Int? { conditionNames.firstIndex(of: "disk") }
   private let answer: (RunVariant) -> Rerun?
 
@@ -15,6 +15,10 @@ final class FakeReruns: Reruns {
   init(signatures: @escaping (RunVariant) -> [FailureSignature]?, conditions: [String]) {
     conditionNames = conditions
     answer = { signatures($0).map(Rerun.init(signatures:)) }
+  }
+
+  init(conditions: [String], reruns: @escaping (RunVariant) -> Rerun?) {
+    (conditionNames, answer) = (conditions, reruns)
   }
 
   func flags(of variant: RunVariant) -> String? { nil }

@@ -27,6 +27,12 @@ import Testing
     expectEqual(lengths, [.milliseconds(1), .milliseconds(128)])
   }
 
+  @Test(arguments: [(128, 0.4, 5), (1_000, 0.0, 128), (1_000, 0.4, 1_000), (1_000, 0.5, 5)])
+  func onlyARaisedLimitLengthensSomeDelays(limit: Int, draw: Double, expected: Int) {
+    let budget = DelayBudget(limit: .milliseconds(limit))
+    expectEqual(budget.lengthen(.milliseconds(5), share: 0.5, draw: draw), .milliseconds(expected))
+  }
+
   @Test func longDelaysTakeAnEighthOfTheTimeAfterAnAllowance() {
     var budget = DelayBudget()
     let count = (0..<8_000).count { budget.admitLongDelay(.milliseconds(1), at: .zero + .milliseconds($0)) }

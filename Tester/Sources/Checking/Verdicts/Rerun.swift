@@ -10,8 +10,7 @@ package protocol Reruns: AnyObject {
   /// The index of the condition that makes disks slow, full or failing; nil if the run does not have it.
   var diskCondition: Int? { get }
 
-  /// The number of sites at which the run has delayed threads.
-  var delaySiteCount: Int { get }
+  var delays: DelaySummary { get }
 
   /// Returns nil if the variant cannot be run, or if its run proves nothing.
   ///
@@ -20,6 +19,18 @@ package protocol Reruns: AnyObject {
 
   /// The flags that turn the replay command into this variant, quoted for a shell; nil if there are no such flags.
   func flags(of variant: RunVariant) -> String?
+}
+
+/// The thread delays of a failing run.
+package struct DelaySummary {
+  /// For each site, in the order of their first delays: whether it has one long delay, instead of many short ones.
+  package var areLong: [Bool] = []
+  /// The limit on a delay, in microseconds.
+  package var limit: Int = 0
+  /// Whether one command is all that runs, so that another timing changes only its clock and its random numbers.
+  package var isOfOneCommand: Bool = false
+
+  package init() {}
 }
 
 /// What explanations and shrinking need to know of a run, and how they compare its failures. It can be sent to another

@@ -46,14 +46,12 @@ package struct RunVariant: Hashable, Sendable {
   }
 }
 
-/// Leaves a site only its first delays, to find the one that a failure needs.
+/// Leaves a site only its first delays and describes the last of them, to find the one that a failure needs.
+///
+/// The description can change the rest of the run.
 package struct DelayProbe<Site: Hashable & Sendable>: Hashable, Sendable {
   package let site: Site
   package let count: Int
-  /// Whether the run describes the last of them. That can change the rest of the run.
-  package let describesLast: Bool
 
-  package init(site: Site, count: Int, describesLast: Bool) {
-    (self.site, self.count, self.describesLast) = (site, count, describesLast)
-  }
+  package init(site: Site, count: Int) { (self.site, self.count) = (site, count) }
 }

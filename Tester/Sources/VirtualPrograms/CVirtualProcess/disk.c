@@ -17,8 +17,10 @@ static int64_t least(int64_t a, int64_t b) { return a < b ? a : b; }
 
 int32_t eddy_disk_position(int32_t file, int64_t *position) {
   *position = lseek(file, 0, SEEK_CUR);
-  return (int32_t)eddy_result_of(fcntl(file, F_GETFL));
+  return eddy_disk_flags(file);
 }
+
+int32_t eddy_disk_flags(int32_t file) { return (int32_t)eddy_result_of(fcntl(file, F_GETFL)); }
 
 int32_t eddy_disk_open(const char *path, bool writes) {
   int flags = (writes ? O_RDWR : O_RDONLY) | O_CLOEXEC;

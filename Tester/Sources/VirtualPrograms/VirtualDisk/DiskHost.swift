@@ -1,11 +1,14 @@
 import CEddyVirtualProcess
-import EddyProcess
+package import EddyProcess
 package import EddyVirtualKernel
 
 /// The disk's access to the processes that use it.
 package protocol DiskHost: HostKernel {
   /// Calls `body` with a duplicate of a process's descriptor. Returns nil if the descriptor is not open.
   func withDuplicate<Result>(of fd: Int32, in process: VirtualProcess, _ body: (Int32) -> Result) -> Result?
+
+  /// Nil unless the descriptor is a regular file that is open for writing.
+  func writableFile(_ fd: Int32, in process: VirtualProcess) -> FileStatus?
 }
 
 extension DiskHost {
@@ -17,18 +20,18 @@ extension DiskHost {
   func syncableFile(_ fd: Int32, in process: VirtualProcess) -> FileStatus? {
     withDuplicate(of: fd, in: process) { duplicate in
       guard let status = FileStatus(of: duplicate), status.isRegular || status.isDirectory else { return nil }
-      var position: Int64 = 0
-      return FileCall.OpenFlags(eddy_disk_position(duplicate, &position)).isOnlyPath ? nil : status
+      return FileCall.OpenFlags(eddy_disk_flags(duplicate)).isOnlyPath ? nil : status
     } ?? nil
   }
 
-  /// Nil unless the descriptor is a regular file that is open for writing.
-  func writableFile(_ fd: Int32, in process: VirtualProcess) -> FileStatus? {
-    withDuplicate(of: fd, in: process) { duplicate in
-      guard let status = FileStatus(of: duplicate), status.isRegular else { return nil }
-      var position: Int64 = 0
-      return FileCall.OpenFlags(eddy_disk_position(duplicate, &position)).isWritable ? status : nil
-    } ?? nil
+  package func writableFile(_ fd: Int32, in process: VirtualProcess) -> FileStatus? {
+    withDuplicate(of: fd, in: process, Self.writableFile(at:)) ?? nil
+  }
+
+  /// The same for a descriptor of Eddy's own.
+  package static func writableFile(at duplicate: Int32) -> FileStatus? {
+    guard let status = FileStatus(of: duplicate), status.isRegular else { return nil }
+    return FileCall.OpenFlags(eddy_disk_flags(duplicate)).isWritable ? status : nil
   }
 
   /// Reads a null-terminated path from a process's memory. Nil if the path is not mapped or too long.

@@ -1,6 +1,7 @@
 import EddyEventLoop
 import EddyProcess
 import EddyServices
+import EddySimulatedRuns
 import EddyVirtualDisk
 
 /// What one look at the files of a Compose project shows. It holds for all runs of a command.
@@ -30,7 +31,7 @@ struct ProjectScan {
       pending + project.versions.flatMap(\.hiddenPaths) + ["/proc", "/sys", "/dev"])
     var (count, found): (Int, [Int]) = (0, [])
     var sources: [(path: String, stamp: ProjectTimes.Stamp, size: Int)] = []
-    var libraries: [String] = project.imagesByRoot.keys.flatMap(Self.standardLibraries)
+    var libraries: [String] = PythonLibraries.outside(of: project.test.composition)
     while count < ProjectTimes.mostFiles, let path = pending.popLast() {
       count += 1
       guard let status = FileStatus(path) else { continue }
@@ -40,45 +41,29 @@ struct ProjectScan {
         guard name.hasSuffix(".py") else { continue }
         sources.append(
           (path, ProjectTimes.Stamp(time: status.modificationTime, size: status.size), status.size))
-      } else if Self.isLibrary(name, in: path.parentPath) {
+      } else if PythonLibraries.isLibrary(name, in: path.parentPath) {
         libraries += [path, path + "/site-packages"]
       } else if ![".git", "node_modules", "__pycache__"].contains(name) {
         let entries: [String] = ((try? FileSystem.entries(of: path)) ?? []).sorted()
         pending += entries.map { Paths.join(path, $0) }.filter { seen.insert($0).inserted }
       }
     }
-    let forbids: [Bool] = project.versions.map(Self.forbidsBytecode)
+    let isForbidden: Bool = project.versions.contains {
+      $0.program.environment.contains(where: Self.forbidsBytecode)
+    }
     let isLarge: Bool = sources.map(\.size).reduce(0, +) >= Self.muchPython
-    hasMuchPython = forbids.contains(false) && (isLarge || libraries.contains(where: Self.lacksBytecode))
+    hasMuchPython = isLarge || libraries.contains(where: PythonLibraries.lacksBytecode)
     // Bytecode that no run can write again is worth more than a file's place in the past.
     let fixed: [String] = mounts.filter(\.isReadOnly).map(\.path)
     sources.removeAll { (source) -> Bool in
-      isLarge && (forbids.contains(true) || fixed.contains { source.path.path(below: $0) != nil })
+      isLarge && (isForbidden || fixed.contains { source.path.path(below: $0) != nil })
         && FileStatus(source.path.parentPath + "/__pycache__") != nil
     }
     if pending.isEmpty { times = ProjectTimes(found, movedSources: Set(sources.map(\.stamp))) }
   }
 
-  private static func forbidsBytecode(_ service: ServiceDefinition) -> Bool {
+  static func forbidsBytecode(_ variable: String) -> Bool {
     let prefix: String = "PYTHONDONTWRITEBYTECODE="
-    return service.program.environment.contains { $0.hasPrefix(prefix) && $0 != prefix }
-  }
-
-  private static func isLibrary(_ name: String, in parent: String) -> Bool {
-    ["site-packages", "dist-packages"].contains(name) || name.hasPrefix("python3") && parent.hasSuffix("/lib")
-  }
-
-  private static func standardLibraries(inImage root: String) -> [String] {
-    let names: [String] = (try? FileSystem.entries(of: root + "/usr/local/lib")) ?? []
-    return names.filter { $0.hasPrefix("python3") }.map { "\(root)/usr/local/lib/\($0)" }
-  }
-
-  /// As after an installation by uv, or in the official image.
-  private static func lacksBytecode(_ library: String) -> Bool {
-    let names: [String] = (try? FileSystem.entries(of: library)) ?? []
-    let packages: [String] = names.map { "\(library)/\($0)" }.filter {
-      FileStatus($0 + "/__init__.py") != nil
-    }
-    return 2 * packages.count { FileStatus($0 + "/__pycache__") == nil } > packages.count
+    return variable.hasPrefix(prefix) && variable != prefix
   }
 }

@@ -158,8 +158,11 @@ package final class Runner {
     bytecode = directory
     var settings: RunSettings = trial
     (settings.bytecode, settings.endsSoonAfterSetup, settings.log) = ((directory.files, true), true, nil)
-    let outcome = try ProgramRunner(target, programs, deadline: deadline).runAlone(
-      project.test, original, settings)
+    var test: ServiceTest = project.test
+    for index in test.composition.services.indices {
+      test.composition.services[index].program.environment.removeAll(where: ProjectScan.forbidsBytecode)
+    }
+    let outcome = try ProgramRunner(target, programs, deadline: deadline).runAlone(test, original, settings)
     return outcome?.interruption == nil ? nil : outcome
   }
 

@@ -7,7 +7,8 @@ package struct DelayRecord {
   /// The IDs of the sites at which threads were delayed, in the order of their first delays.
   private(set) var sites: [UInt64] = []
   /// Whether one of them was a long delay, which `--nemesis stall` asks for.
-  package private(set) var hasStalled: Bool = false
+  package var hasStalled: Bool { !longSites.isEmpty }
+  private(set) var longSites: Set<UInt64> = []
   /// Whether the seed could affect anything but random numbers: threads or processes have run side by side, or a timer was late.
   package var hasVaried: Bool = false
   /// Why the run could not go on with delays, if it has ended for that reason.
@@ -25,7 +26,7 @@ package struct DelayRecord {
 
   package mutating func add(site: UInt64, isLong: Bool) {
     if known.insert(site).inserted { sites.append(site) }
-    if isLong { hasStalled = true }
+    if isLong { longSites.insert(site) }
   }
 
   /// Such as ``thread 2 is delayed at `draw (tickets.c:8)` ``.

@@ -90,10 +90,8 @@ extension SimulationOutcome {
         "--\(name) had \(lacksAll && delaySiteCount > 0 ? "too little" : "no") effect: \(reason)."
       add(Evidence.Item(option: name, count: lacksAll ? 0 : delaySiteCount, need: need, ifNever: gap))
     }
-    // Otherwise the evidence or the line `Never varied:` says so.
-    guard !names.isEmpty, delays.hasCodeSites || plan.options.nodes.count == 1 && areDelaysOptional else {
-      return
-    }
+    // Otherwise the evidence says so.
+    guard !names.isEmpty, delays.hasCodeSites || areDelaysOptional else { return }
     reproducibility?.add(remark: lack, about: "no sites")
   }
 

@@ -64,6 +64,7 @@ package final class SeedSweep {
   private var firstFailure: [ClosedRange<UInt64>: UInt64] = [:]
   /// The findings that were not taken yet.
   private var findings: FindingQueue = FindingQueue()
+  private var repeated: RepeatedFailure
   private(set) var tally = SweepTally()
   /// The first seed of each process that is running.
   private(set) var running: Set<UInt64> = []
@@ -84,6 +85,8 @@ package final class SeedSweep {
 
   /// Whether no more seeds are begun once one has failed.
   package var endsAtFailure = false
+  /// Whether it runs one test to find out if that is flaky. It then ends if its first seeds all fail in the same way.
+  package var seeksFlakiness: Bool = false
   /// Whether the other jobs wait for the first batch, which will probably end the sweep.
   package var runsFirstAlone: Bool = false
   /// The seeds to run first, in this order. A guided sweep must keep its own.
@@ -129,10 +132,12 @@ package final class SeedSweep {
     let done = recorder?.earlier?.done ?? SeedRanges()
     waiting = done.missing(from: seeds)
     finished = done.count
+    repeated = RepeatedFailure(among: seeds)
     let earlier: [SweepFinding] = (recorder?.earlier?.findings ?? []).filter { done.contains($0.seed) }
     for finding in earlier.sorted(by: { $0.seed < $1.seed }) {
       findings.add(finding, of: nil, at: pace.now())
       tally.add(.finding(finding))
+      repeated.add(finding)
     }
     for run in recorder?.earlier?.runs ?? [] where done.contains(run.seed) {
       tally.add(.checks(run))
@@ -158,6 +163,20 @@ package final class SeedSweep {
         requiresSeen: requiresSeen, knownFailures: knownFailures, needsMostSeeds: needsMostSeeds, sites: sites
       ))
   }
+
+  private var isNotFlaky: Bool { seeksFlakiness && repeated.isEstablished }
+
+  /// Says that the first seeds all fail in the same way; nil if they do not.
+  package var remarkOnFirstSeeds: String? {
+    guard repeated.isEstablished else { return nil }
+    let start: String = "The first \(RepeatedFailure.seedCount) seeds all fail in the same way"
+    return seeksFlakiness
+      ? "\(start), so this is not flaky. Check that it passes without Eddy."
+      : "\(start). Later seeds that do so are not listed."
+  }
+
+  /// Whether threads or processes of one command have run side by side, or a timer was late.
+  package var hasVaried: Bool { tally.neverVaried != [Evidence.everyOrder] }
 
   /// What the seeds have found, in their order.
   package var allFindings: [SweepFinding] { tally.findings.sorted { $0.seed < $1.seed } }
@@ -198,6 +217,7 @@ package final class SeedSweep {
     // Parallel jobs, and a sweep that was resumed, can find more than one failure.
     let stop = tally.failing == 1 ? "stopped at the first failure; " : "stopped after a failure; "
     var cause = endsAtFailure && interruption == nil && abortReason == nil ? stop : ""
+    if isNotFlaky { cause = "stopped after the same failure in each; " }
     if tally.isOutOfTime { cause = "stopped by --budget; " }
     let rest = left == 0 ? "" : " (\(cause)\(left) \(left == 1 ? "seed was" : "seeds were") not run)"
     return "\(count)\(seeds.count) \(noun), \(tally.summary)\(rest)"
@@ -213,7 +233,7 @@ package final class SeedSweep {
 
   /// Takes the findings that are ready to be shown; see ``FindingQueue``. An incomplete run gets no line of its own.
   package func takeFindings() -> [SweepFinding] {
-    findings.take(at: pace.now()).filter { $0.kind != .incomplete }
+    findings.take(at: pace.now()).filter { $0.kind != .incomplete && !repeated.isRepeated(by: $0) }
   }
 
   /// Runs all batches, or until a signal or the budget ends them. No process is left.
@@ -274,7 +294,7 @@ package final class SeedSweep {
 
   /// The job for a slot of a ``JobQueue``; nil if all seeds of the round have started.
   func nextBatch(of round: SweepGuide.Round, in slot: Int) -> Job? {
-    guard !pace.isOutOfTime, let rest = takeSeeds(of: round.seeds) else { return nil }
+    guard !pace.isOutOfTime, !isNotFlaky, let rest = takeSeeds(of: round.seeds) else { return nil }
     let processor: Int32? = processors.isEmpty ? nil : processors[slot % processors.count]
     var last: UInt64?
     var start: Instant = pace.now()
@@ -305,6 +325,8 @@ package final class SeedSweep {
     switch message {
     case .finding(let finding):
       findings.add(finding, of: batch, at: pace.now())
+      // Crash states are not a sample of seeds.
+      if sites.isEmpty { repeated.add(finding) }
       if endsAtFailure, finding.kind == .failing { firstFailure[batch] = finding.seed }
       if endsAtFailure, finding.kind == .failing || finding.kind == .ended {
         (waiting, isEnding) = (SeedRanges(), true)

@@ -161,8 +161,36 @@ extension FlakyTestTests {
       try expectLacks(folder.eddy("simulate --run ./up --seeds 1..2 --max-delay 4").text, "has no effect")
     }
 
+    @Test(arguments: [("ruby -e Thread.new{}.join", "Ruby"), ("node -e 1", "Node.js")])
+    func aSweepNamesARuntimeWithoutSites(command: String, name: String) throws {
+      guard isInstalled(String(command.prefix(4))) else { return try skip("it needs \(name)") }
+      let run = try suite.folder([:]).eddy("simulate --run '\(command)' --swarm --seeds 1..3")
+      expectContains(run.text, "threads were not delayed in \(name) between their system calls")
+    }
+
+    @Test(arguments: ["", "1"])
+    func packagesOutsideTheProjectAreCompiledOnce(forbidsBytecode: String) throws {
+      let source = """
+        import importlib.util, os
+        print("cached", os.path.exists(importlib.util.find_spec("big").cached))
+        import big
+        """
+      let folder = try suite.folder(
+        ["project/check.py": source],
+        build:
+          "python3 -m venv --without-pip env && cd env/lib/*/site-packages && mkdir big && touch big/__init__.py"
+      )
+      let run = try folder.shell(
+        """
+        cd project && PYTHONDONTWRITEBYTECODE=\(forbidsBytecode) eddy simulate --run '../env/bin/python check.py'
+        """)
+      expectContains(run.text, "cached True")
+    }
+
     @Test func aProfilerKeepsItsHookAndIsReported() throws {
-      guard try suite.hasPythonSites() else { return try skip("it needs Python 3.11") }
+      guard try suite.folder([:]).shell("python3 -V").text.hasPrefix("Python 3.11") else {
+        return try skip("it needs Python 3.11")
+      }
       let source =
         "import sys, test_lazy\nsys.setprofile(lambda *_: 0)\ntest_lazy.test_pool()\nassert sys.getprofile()"
       let folder = try suite.folder(["test_lazy.py": lazy, "profiled.py": source])

@@ -194,15 +194,16 @@ struct CauseSearch {
     let (needed, open) = search.conditions(for: Self.withoutFaults)
     guard !needed.isEmpty || !open.isEmpty else { return nil }
     let start: String = "The failure needs no \(noun)"
-    guard open.isEmpty else {
-      return FailureCause(
-        "\(start). Reruns have not ruled out \(words(needed + open, conjunction: "or")).", isConfirmed: false)
-    }
+    let unfinished = FailureCause(
+      "The search did not finish. It has not ruled out \(words(needed + open, conjunction: "or")).",
+      isConfirmed: false)
+    guard open.isEmpty else { return unfinished }
     let enough: RunVariant = keeping(conditions: needed, in: Self.withoutFaults)
     switch confirm(enough, from: nil, against: keeping(conditions: [], in: enough)) {
     case .confirmed: return FailureCause("\(start), only \(words(needed)).", isConfirmed: true)
     case .occursWithout: return nil
-    case .missingWith, .untested:
+    case .untested: return unfinished
+    case .missingWith:
       return FailureCause("\(start), only \(words(needed)) or a certain timing.", isConfirmed: false)
     }
   }
@@ -222,9 +223,12 @@ struct CauseSearch {
   /// - Parameters:
   ///   - fault: The failing variant keeps its timing until this fault starts, so that the fault hits the same moment.
   ///   - control: The variant without the suspected cause.
-  func confirm(_ failing: RunVariant, from fault: Int?, against control: RunVariant?) -> Confirmation {
-    let controls: [RunVariant] = control?.withOtherTimings(Self.controlCount, from: nil) ?? []
-    let all: [RunVariant] = controls + failing.withOtherTimings(Self.timingCount, from: fault)
+  ///   - isBrief: Whether one rerun of each is enough.
+  func confirm(_ failing: RunVariant, from fault: Int?, against control: RunVariant?, isBrief: Bool = false)
+    -> Confirmation
+  {
+    let controls: [RunVariant] = control?.withOtherTimings(isBrief ? 1 : Self.controlCount, from: nil) ?? []
+    let all: [RunVariant] = controls + failing.withOtherTimings(isBrief ? 1 : Self.timingCount, from: fault)
     for variant in all {
       guard let occurs = occurs(in: variant, next: all) else { return .untested }
       if occurs == controls.contains(variant) { return occurs ? .occursWithout : .missingWith }

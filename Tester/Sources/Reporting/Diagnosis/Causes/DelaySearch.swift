@@ -1,71 +1,87 @@
 import EddyVerdicts
 
 /// Reduces the delays of a failing run to a few sites, the deciding visit of each, and the shortest length.
+///
+/// Each rerun starts the test again, so it asks as few questions as it can, and starts none that it may not need.
 struct DelaySearch {
-  /// In microseconds. The first lets other threads run until they block, and no delay is longer than the last.
-  static let lengths: [Int] = [1, 1_000, 4_000, 16_000, 64_000, 128_000]
-  /// The lengths at which a site is tried alone.
-  private static let loneLengths: [Int] = [4_000, 32_000]
+  /// In microseconds. It lets other threads run until they block.
+  static let shortestLength: Int = 1
+  /// The limit on the delays at a site that is not long.
+  private static let shortLimit: Int = 4_000
   /// The deciding delay of a site is sought among so many of its first delays.
   private static let counts: [Int] = [1, 2, 4, 16, 64]
 
-  let search: CauseSearch
+  /// After so many sites, a few earlier ones stay undecided. They mostly steer the threads to these.
+  static let namedLimit: Int = 3
+  private static let undecidedLimit: Int = 16
 
-  /// A failing variant with as few of the sites as reruns could establish. `failing` must fail with all of them.
-  func fewestSites(among all: [Int], in failing: RunVariant) -> RunVariant? {
-    let fails: Bisection.Test = { kept, next in
-      search.occurs(in: failing.delaying(at: kept), next: next.map(failing.delaying))
-    }
-    var found = Bisection(all, fails: fails)
-    found.minimize(fails: fails)
-    let enough: RunVariant? = found.undecided.isEmpty ? failing.delaying(at: found.deciding) : nil
-    if enough != nil, found.deciding.count == 1 { return enough }
-    // Several short delays may only add up, or steer the threads to the one place that matters.
-    let trials: [RunVariant] = Self.loneLengths.flatMap { length in
-      found.deciding.map { (site: Int) -> RunVariant in
-        var alone: RunVariant = failing.delaying(at: [site])
-        alone.delayLength = length
-        return alone
+  let search: CauseSearch
+  let delays: DelaySummary
+
+  /// A failing variant with as few sites as reruns could establish. `failing` must fail with all sites, and pass without.
+  func fewestSites(in failing: RunVariant) -> RunVariant? {
+    var (candidates, deciding): ([Int], [Int]) = (Array(delays.areLong.indices), [])
+    while true {
+      let found = Bisection(candidates) { kept, _ in search.occurs(in: failing.delaying(at: kept + deciding))
+      }
+      guard let site = found.deciding.first else { return nil }
+      (candidates, deciding) = (found.undecided, deciding + [site])
+      let chosen: RunVariant = failing.delaying(at: deciding)
+      guard let isEnough = search.occurs(in: chosen) else { return nil }
+      if isEnough, deciding.count == 1 { return chosen }
+      // Several delays may only add up, or steer the threads to the one place that matters.
+      let alone: RunVariant = failing.delaying(at: [site]).withDelays(of: delays.limit)
+      if deciding.count < Self.namedLimit, search.occurs(in: alone) == true { return alone }
+      if isEnough { return chosen }
+      if deciding.count >= Self.namedLimit, candidates.count <= Self.undecidedLimit {
+        return failing.delaying(at: candidates + deciding)
       }
     }
-    return trials.first { search.occurs(in: $0, next: trials) == true } ?? enough
+  }
+
+  /// The variant with the shortest delays that still fails, and their length in microseconds, to within an eighth.
+  func shortest(_ enough: RunVariant) -> (variant: RunVariant, length: Int)? {
+    let hasLong: Bool = enough.delaySites?.contains { delays.areLong[$0] } == true
+    let limit: Int = enough.delayLength ?? min(delays.limit, hasLong ? .max : Self.shortLimit)
+    func variant(_ length: Int) -> RunVariant {
+      if enough.delaySites?.count == 1 { return enough.withDelays(of: length) }
+      // The failure may need some delays to be longer than others.
+      var cut: RunVariant = enough
+      cut.longestDelay = length
+      return cut
+    }
+    guard let isRace = search.occurs(in: variant(Self.shortestLength)) else { return nil }
+    if isRace { return (variant(Self.shortestLength), Self.shortestLength) }
+    var (passing, failing): (Int, Int) = (0, (limit + 999) / 1_000)
+    var best: RunVariant = enough
+    while failing - passing > max(1, failing / 8) {
+      let mean: Double = Double(max(1, passing) * failing).squareRoot()
+      let middle: Int = min(failing - 1, max(passing + 1, Int(mean.rounded())))
+      guard let fails = search.occurs(in: variant(middle * 1_000)) else { return nil }
+      if fails { (failing, best) = (middle, variant(middle * 1_000)) } else { passing = middle }
+    }
+    return (best, failing * 1_000)
   }
 
   /// A clause on the last delay at a site that the failure needs. Later ones may even follow the failure.
   func describeDelay(at site: Int, in enough: RunVariant) -> String? {
-    var variant: RunVariant = enough
-    let count: Int? = Self.least(of: Self.counts, unit: 1) { count in
-      variant.delayProbe = DelayProbe(site: site, count: count, describesLast: false)
-      return search.occurs(in: variant)
+    func probe(_ count: Int) -> (fails: Bool?, clause: String?) {
+      var variant: RunVariant = enough
+      variant.delayProbe = DelayProbe(site: site, count: count)
+      return (search.occurs(in: variant), search.reruns?.rerun(variant, next: [])?.delayDescription)
     }
-    variant.delayProbe = DelayProbe(site: site, count: count ?? 1, describesLast: true)
-    return search.reruns?.rerun(variant, next: [])?.delayDescription
-  }
-
-  /// The variant with the shortest delays that still fails, and their length in microseconds.
-  func shortest(_ enough: RunVariant) -> (variant: RunVariant, length: Int)? {
-    func variant(_ length: Int) -> RunVariant {
-      var changed: RunVariant = enough
-      if enough.delayLength == nil { changed.longestDelay = length } else { changed.delayLength = length }
-      return changed
+    guard !delays.areLong[site], enough.delaySites?.count ?? 0 < Self.namedLimit else {
+      return probe(1).clause
     }
-    let steps: [Int] =
-      enough.delayLength.map { known in Self.lengths.filter { $0 < known } + [known] } ?? Self.lengths
-    return Self.least(of: steps, unit: 1_000) { search.occurs(in: variant($0)) }.map { (variant($0), $0) }
-  }
-
-  /// The least of some steps that fails, refined by bisection to a multiple of `unit`. Nil if none is known to fail.
-  private static func least(of steps: [Int], unit: Int, fails: (Int) -> Bool?) -> Int? {
-    var (passing, failing): (Int, Int?) = (0, nil)
-    for step in steps where failing == nil {
-      guard let answer = fails(step) else { return nil }
-      if answer { failing = step } else { passing = step }
+    guard let step = Self.counts.firstIndex(where: { probe($0).fails != false }), step > 0 else {
+      return probe(1).clause
     }
-    while let high = failing, case let middle = (passing + high) / 2 / unit * unit, middle > passing {
-      guard let answer = fails(middle) else { return nil }
-      if answer { failing = middle } else { passing = middle }
+    var (passing, failing): (Int, Int) = (Self.counts[step - 1], Self.counts[step])
+    while failing - passing > 1, probe(failing).clause != probe(passing).clause {
+      let middle: Int = (passing + failing) / 2
+      if probe(middle).fails == false { passing = middle } else { failing = middle }
     }
-    return failing
+    return probe(failing).clause ?? probe(1).clause
   }
 }
 
@@ -73,6 +89,12 @@ extension RunVariant {
   func delaying(at sites: [Int]) -> RunVariant {
     var variant: RunVariant = self
     variant.delaySites = Set(sites)
+    return variant
+  }
+
+  fileprivate func withDelays(of length: Int) -> RunVariant {
+    var variant: RunVariant = self
+    variant.delayLength = length
     return variant
   }
 }

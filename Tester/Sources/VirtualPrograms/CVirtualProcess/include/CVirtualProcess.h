@@ -269,7 +269,7 @@ int32_t eddy_trace_restore_fault_action(int32_t thread, int32_t signal, const vo
 /// `EDDY_CLOCK_PAGE` as a literal, for assembly and constant expressions.
 #define EDDY_CLOCK_PAGE_ADDRESS 0x550000000000
 /// The clock page, the scratch page, the pages of locks.c, and from `EDDY_PYTHON_PAGE` on those of python.c.
-#define EDDY_INJECTED_PAGES 15
+#define EDDY_INJECTED_PAGES 17
 #define EDDY_PYTHON_PAGE 8
 
 /// Address of the clock page in every traced process. The code of the clock functions is in the next page.

@@ -9,6 +9,9 @@
 /// The flags of an open file, and its position.
 int32_t eddy_disk_position(int32_t file, int64_t *position);
 
+/// Returns the flags of an open file.
+int32_t eddy_disk_flags(int32_t file);
+
 /// Opens a file for reading, or for writing too, also if its owner has taken these rights away.
 int32_t eddy_disk_open(const char *path, bool writes);
 

@@ -51,7 +51,7 @@ static const char hooks[] = {
 #embed "python_hooks.py" suffix(, 0)
 };
 
-enum { SCRIPT_CAPACITY = 3 * EDDY_PAGE_SIZE, RED_ZONE = 128 };
+enum { SCRIPT_CAPACITY = 4 * EDDY_PAGE_SIZE, RED_ZONE = 128 };
 
 /// The memory after the pages of locks.c.
 typedef struct {

@@ -13,23 +13,32 @@ if TYPE_CHECKING:
 
 STARTED, CONTINUE, FAILED, REPEAT, FIRST_SITE = range(1, 6)
 # The answer to a question is a set of CPUs. Its lowest one is the logarithm of the number of visits until the next question.
-HOLD = 63
+NEVER, HOLD = 1 << 62, 63
 CHANNEL = -0xEDD
-EVENTS_PER_CREDIT, EVENTS_PER_QUESTION = 4096, 16
-OWN, PACKAGE, STANDARD = range(3)
+# What the hooks cost, in instructions that they trace.
+CREDIT, QUESTION, EVENT = 32768, 128, 8
+OWN, PACKAGE, STANDARD, HOOKS = range(4)
+# A site is at a call's return or a loop's head, in the function that an instruction calls, or before an instruction.
+AFTER, CALLEE, BEFORE = range(3)
 # The first instruction of a function, since Python 3.11.
 RESUME = (lambda: None).__code__.co_code[0] if sys.hexversion >= 0x30B0000 else None
 STANDARD_DIRECTORY = (getattr(sys.modules.get("os"), "__file__", None) or sys.prefix + "/lib/").rpartition("/")[0] + "/"
 
+# The program's code may run after the interpreter has cleared the modules.
+get_affinity, read, get_frame = posix.sched_getaffinity, posix.read, sys._getframe
+monitoring: "Any" = getattr(sys, "monitoring", None)
+has_gil = getattr(sys, "_is_gil_enabled", lambda: True)
 threading: "Any" = sys.modules.get("threading")
-events_left = EVENTS_PER_CREDIT
+credit = CREDIT
+# The owners in whose code the seed has sites.
+wanted = {OWN}
 visits_left: "dict[tuple[str, int, int], int]" = {}
-owners: "dict[str, int]" = {}
+owners = {"<eddy>": HOOKS}
 
 
 def ask(number: int) -> "set[int]":
     """Keeps the GIL, so that a site without a delay does not change the order of the threads."""
-    return posix.sched_getaffinity(-number)
+    return get_affinity(-number)
 
 
 def owner(code: "CodeType") -> int:
@@ -40,67 +49,169 @@ def owner(code: "CodeType") -> int:
     return owners[path]
 
 
-# Sites
+# Sites. CPython may hand over the GIL when a Python function starts, when any other call returns, and when a loop jumps back.
 
 
-def visit(frame: "FrameType", is_call: bool = False) -> None:
-    global events_left
-    code = frame.f_code
-    if code.co_filename == "<eddy>":
-        return
-    # The start of a function is another site for each line of the user that calls it.
-    if is_call and frame.f_back is not None and owner(frame.f_back.f_code) == OWN:
-        frame = frame.f_back
-        code = frame.f_code
-    key = (code.co_filename, code.co_firstlineno, 2 * frame.f_lasti + is_call)
-    visits_left[key] = left = visits_left.get(key, 0) - 1
-    if left > 0 or code.co_filename == "<eddy>":
-        return
-    events_left -= EVENTS_PER_QUESTION
+def visit(code: "CodeType", offset: int, kind: int = AFTER) -> bool:
+    """Returns whether the site may delay a thread later."""
+    global credit
+    if owner(code) not in wanted:
+        return False
+    key = (code.co_filename, code.co_firstlineno, 2 * offset + kind)
+    left = visits_left.get(key, 0)
+    if left > 1:
+        visits_left[key] = left - 1
+        return left < NEVER // 2
+    credit -= QUESTION
     # Unlike the hash of a string, this is the same in every run.
     name = f"{code.co_filename.rpartition('/')[2]} {code.co_name} {key[1:]}"
     number = int.from_bytes(name.encode(errors="replace"), "little") % 536_870_909
     answer = ask(FIRST_SITE + 2 * number + (owner(code) != OWN))
-    visits_left[key] = 1 << min(answer)
+    visits_left[key] = left = 1 << min(answer)
     if HOLD in answer:
-        posix.read(CHANNEL, 0)
+        read(CHANNEL, 0)
+    return left < NEVER
 
 
-def has_credit() -> bool:
-    """Counts an event, and removes this thread's hooks when they have cost enough."""
-    global events_left
-    events_left -= 1
-    if events_left <= 0 and ask(CONTINUE):
-        events_left = EVENTS_PER_CREDIT
-    if events_left <= 0:
-        if is_ours(sys.getprofile()):
-            sys.setprofile(None)
-        if is_ours(sys.gettrace()):
-            sys.settrace(None)
-    return events_left > 0
+def visit_start(frame: "FrameType") -> None:
+    """The start of a function is another site for each line of the user that calls it."""
+    caller = frame.f_back
+    if owner(frame.f_code) != HOOKS:
+        frame = caller if caller is not None and owner(caller.f_code) == OWN else frame
+        visit(frame.f_code, frame.f_lasti, CALLEE)
+
+
+def spend(cost: int = EVENT) -> bool:
+    """Returns whether the hooks may go on. They remove themselves when they have cost enough."""
+    global credit
+    credit -= cost
+    if credit <= 0 and ask(CONTINUE):
+        credit = CREDIT
+    if credit <= 0:
+        (stop_monitoring if monitoring else stop_tracing)()
+    return credit > 0
+
+
+def start_sites() -> None:
+    if not (find_tool() if monitoring else is_free(sys.getprofile(), "_profile_hook")):
+        ask(FAILED)
+        return
+    if not ask(STARTED):
+        wanted.update((PACKAGE, STANDARD))
+    (start_monitoring if monitoring else start_tracing)()
+
+
+# Python 3.12 and later
+
+# The code whose instructions are sites.
+watched: "dict[int, CodeType]" = {}
+# The instructions that touch nothing that other threads can see.
+PRIVATE = set((lambda a, b: (c := a, 1, None) if a is b else not c).__code__.co_code[::2])  # noqa: F821
+
+
+def find_tool() -> int:
+    """An ID that is not reserved for debuggers, coverage tools or profilers, or 0."""
+    return next((tool for tool in (4, 3) if monitoring.get_tool(tool) in (None, "eddy")), 0)
+
+
+def on_start(code: "CodeType", offset: int, exception: object = None) -> None:
+    if spend():
+        watch(code)
+        visit_start(get_frame(1))
+
+
+def on_call(code: "CodeType", offset: int, callee: object, argument: object) -> object:
+    """Only this event can turn off the next one."""
+    is_site = owner(code) in wanted and visits_left.get((code.co_filename, code.co_firstlineno, 2 * offset), 0) < NEVER // 2
+    return None if is_site and spend(1) else monitoring.DISABLE
+
+
+def on_return(code: "CodeType", offset: int, callee: object, argument: object) -> None:
+    if spend():
+        visit(code, offset)
+
+
+def on_jump(code: "CodeType", offset: int, target: int) -> object:
+    return None if target <= offset and spend() and visit(code, target) else monitoring.DISABLE
+
+
+def on_instruction(code: "CodeType", offset: int) -> object:
+    """An extension may turn the GIL on."""
+    is_site = code.co_code[offset] not in PRIVATE and not has_gil()
+    return None if is_site and spend() and visit(code, offset, BEFORE) else monitoring.DISABLE
+
+
+def watch(code: "CodeType") -> None:
+    """Without the GIL, another thread can come between any two instructions."""
+    if not has_gil() and owner(code) == OWN and id(code) not in watched:
+        watched[id(code)] = code
+        monitoring.set_local_events(find_tool(), code, monitoring.events.INSTRUCTION)
+
+
+def start_monitoring() -> None:
+    tool, events = find_tool(), monitoring.events
+    if monitoring.get_tool(tool) is None:
+        monitoring.use_tool_id(tool, "eddy")
+    hooks = {events.PY_START: on_start, events.PY_RESUME: on_start, events.CALL: on_call, events.JUMP: on_jump}
+    for event, hook in {**hooks, events.C_RETURN: on_return, events.INSTRUCTION: on_instruction}.items():
+        monitoring.register_callback(tool, event, hook)
+    monitoring.set_events(tool, sum(hooks))
+    for innermost in () if has_gil() else sys._current_frames().values():
+        for frame in callers(innermost):
+            watch(frame.f_code)
+
+
+def stop_monitoring() -> None:
+    monitoring.set_events(find_tool(), 0)
+    while watched:
+        monitoring.set_local_events(find_tool(), watched.popitem()[1], 0)
+    ask(REPEAT)
+
+
+# Python 3.11
+
+CACHE, JUMP_WITHOUT_SWITCH, CALLS = 0, 134, (142, 171)
+# Tracing is slow, so a function of a library is traced only so often.
+TRACED_CALLS = 16
+call_counts: "dict[tuple[str, int], int]" = {}
 
 
 def profile(frame: "FrameType", event: str, argument: object) -> None:
-    """CPython may hand over the GIL when a Python function starts, and when a C function returns."""
-    if (event == "call" or event == "c_return") and has_credit():
-        visit(frame, event == "call")
+    """It misses loops, and calls of classes and of other objects that are written in C."""
+    if event == "call" and spend():
+        visit_start(frame)
+    elif event == "c_return" and not (frame.f_trace_opcodes and is_ours(sys.gettrace())) and spend():
+        visit(frame.f_code, frame.f_lasti)
 
 
 def trace(frame: "FrameType", event: str, argument: object) -> "Any":
-    """It may also do that when a loop jumps back."""
-    if owner(frame.f_code) != OWN or frame.f_code.co_filename == "<eddy>":
+    caller: Any = frame.f_back
+    # The interpreter has skipped the caller's cache if it runs the function itself, and then keeps the GIL at its return.
+    if caller and caller.f_trace_opcodes and caller.f_code.co_code[caller.f_lasti] == CACHE and is_ours(caller.f_trace):
+        caller.f_trace(caller, "inlined", None)
+    code = frame.f_code
+    if owner(code) not in wanted:
         return None
-    last = frame.f_lasti
+    key = (code.co_filename, code.co_firstlineno)
+    call_counts[key] = count = call_counts.get(key, 0) + 1
+    if count > TRACED_CALLS and owner(code) != OWN:
+        return None
+    instructions, last = code.co_code, -1
 
-    def line(frame: "FrameType", event: str, argument: object) -> None:
+    def step(frame: "FrameType", event: str, argument: object) -> None:
         """It stays in place without returning itself, which would leave a reference cycle for each call."""
         nonlocal last
-        if event == "line" and has_credit():
-            is_backward, last = frame.f_lasti <= last, frame.f_lasti
-            if is_backward:
-                visit(frame)
+        if event == "opcode" and spend(1):
+            previous, last = last, frame.f_lasti
+            if last <= previous and instructions[previous] != JUMP_WITHOUT_SWITCH:
+                visit(code, last)
+            elif previous >= 0 and instructions[previous] in CALLS:
+                visit(code, previous)
+        elif event != "line":
+            last = -1
 
-    return line
+    frame.f_trace_opcodes = True
+    return step
 
 
 def is_ours(hook: object) -> bool:
@@ -111,19 +222,15 @@ def is_free(hook: object, name_in_threading: str) -> bool:
     return all(each is None or is_ours(each) for each in (hook, getattr(threading, name_in_threading, None)))
 
 
-def start_sites() -> None:
-    if not is_free(sys.getprofile(), "_profile_hook"):
-        ask(FAILED)
-        return
-    ask(STARTED)
+def start_tracing() -> None:
     # C code has started this thread. The program may import `threading` later.
     if threading is None:
         ask(REPEAT)
-    # A coverage tool or a debugger keeps its trace function. Loops then have no sites.
+    # A coverage tool or a debugger keeps its trace function.
     if is_free(sys.gettrace(), "_trace_hook"):
         if threading is not None:
             threading.settrace(trace)
-        for frame in callers():
+        for frame in callers(get_frame()):
             frame.f_trace = trace(frame, "call", None)
         sys.settrace(trace)
     if threading is not None:
@@ -131,13 +238,19 @@ def start_sites() -> None:
     sys.setprofile(profile)
 
 
+def stop_tracing() -> None:
+    if is_ours(sys.getprofile()):
+        sys.setprofile(None)
+    if is_ours(sys.gettrace()):
+        sys.settrace(None)
+
+
 # Names
 
 
-def callers() -> "list[FrameType]":
+def callers(frame: "FrameType | None") -> "list[FrameType]":
     """From the inside out, without those of this file and of the statement that runs it."""
     frames = []
-    frame: FrameType | None = sys._getframe()
     while frame is not None:
         if frame.f_code.co_filename != "<eddy>" and "<eddy>" not in frame.f_code.co_consts:
             frames.append(frame)
@@ -169,7 +282,7 @@ def describe_stack() -> None:
 
     After an empty field follow the innermost line and the path of each file outside the standard library.
     """
-    frames = callers()
+    frames = callers(get_frame())
     current = threading and threading._active.get(threading.get_ident())
     started = frames[0].f_locals.get("self") if frames and frames[0].f_code.co_name == "start" else None
     frames = sleeping_task(frames) or frames

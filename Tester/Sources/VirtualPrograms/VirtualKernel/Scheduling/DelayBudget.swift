@@ -22,6 +22,7 @@ package struct DelayBudget {
   private static let exponents: Range<Int> = 10..<22
   /// A throttled container holds a thread back for up to about 128 ms.
   private static let longExponents: Range<Int> = 0..<7
+  private static let longestOrdinary: Duration = .milliseconds(1 << longExponents.upperBound)
 
   /// The sum of some delays, of which those that overlap count once.
   private struct Account {
@@ -44,9 +45,14 @@ package struct DelayBudget {
   package private(set) var callCount: Int = 0
   /// Beyond their allowances, short delays take up a twentieth of the time, and long ones an eighth.
   private var short = Account(allowance: .milliseconds(5), timePerDelay: 20)
-  private var long = Account(allowance: .milliseconds(256), timePerDelay: 8)
+  private var long: Account
+  private let limit: Duration
 
-  package init() {}
+  /// - Parameter limit: That of a single delay. It matters here only if it is above the longest ordinary one.
+  package init(limit: Duration = .zero) {
+    self.limit = max(limit, Self.longestOrdinary)
+    long = Account(allowance: self.limit * 3 - Self.longestOrdinary, timePerDelay: 8)
+  }
 
   package var hasCredit: Bool { credit > 0 }
 
@@ -88,6 +94,14 @@ package struct DelayBudget {
   package static func longDelay(scale: UInt64, jitter: UInt64) -> Duration {
     let low: Int = 1_000 << Int(scale % UInt64(longExponents.count))
     return .microseconds(low + Int(jitter % UInt64(low + 1)))
+  }
+
+  /// Under a raised limit, lengthens some delays: two thirds of them to the limit, and the others to 128 ms or more.
+  ///
+  /// - Parameter draw: A random number from 0 to 1.
+  package func lengthen(_ delay: Duration, share: Double, draw: Double) -> Duration {
+    guard limit > Self.longestOrdinary, draw < share else { return delay }
+    return min(limit, Self.longestOrdinary + (limit - Self.longestOrdinary) * (3 * draw / share))
   }
 
   package mutating func admitLongDelay(_ delay: Duration, at now: Instant) -> Bool {

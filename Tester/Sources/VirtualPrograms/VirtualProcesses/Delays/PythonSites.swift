@@ -2,7 +2,7 @@ import CEddyVirtualProcess
 import EddyTiming
 import EddyVirtualKernel
 
-/// The places at which CPython may hand over the GIL. The hooks of python_hooks.py ask at each whether to delay the thread.
+/// The places at which CPython may switch threads. The hooks of python_hooks.py ask at each whether to delay the thread.
 final class PythonSites {
   /// The numbers that the hooks ask for, as negated process IDs of sched_getaffinity(2).
   private enum Question: Int32 {
@@ -20,7 +20,7 @@ final class PythonSites {
 
   /// The bits of an answer: see python_hooks.py.
   private static let askNextTime: UInt64 = 1 << 0, askRarely: UInt64 = 1 << 6, askNever: UInt64 = 1 << 62
-  private static let hold: UInt64 = 1 << 63
+  private static let hold: UInt64 = 1 << 63, sparesLibraries: UInt64 = 1
   private static let eagerVisits: Int = 32
   /// The credit for a node's first thread. Each pays for 4,096 events of the hooks, which take about 4 ms.
   private static let allowance: Double = 64
@@ -71,13 +71,15 @@ final class PythonSites {
       return nil
     }
     switch Question(rawValue: number) ?? .firstSite {
-    case .started: delays.report(NodeEvent(.threadedCode(hasSites: true)))
+    case .started:
+      delays.report(NodeEvent(.threadedCode(hasSites: true)))
+      if !delays.selection.includesLibraries { return Self.sparesLibraries }
     case .failed: delays.report(NodeEvent(.threadedCode(hasSites: false), "Python under a profiler"))
     case .mayContinue where credit > 0:
       credit -= 1
       return Self.askNextTime
-    case .mayContinue, .repeatAtNextThread:
-      if thread.id == process.id { interpreters[process.id]?.isMainThreadHooked = false }
+    case .mayContinue: if thread.id == process.id { interpreters[process.id]?.isMainThreadHooked = false }
+    case .repeatAtNextThread: interpreters[process.id]?.isMainThreadHooked = false
     case .firstSite: return visit(number - Question.firstSite.rawValue, by: thread, at: now)
     }
     return 0
@@ -85,13 +87,11 @@ final class PythonSites {
 
   func takeDelay(of thread: VirtualThread) -> ThreadDelays.Delay? { granted.removeValue(forKey: thread.id) }
 
-  /// - Parameter place: A hash of the site, whose lowest bit says that it is in a library.
+  /// - Parameter place: A hash of the site.
   private func visit(_ place: Int32, by thread: VirtualThread, at now: Instant) -> UInt64 {
     let selection: SiteSelection = delays.selection
     let site = UInt64(place)
-    guard place.isMultiple(of: 2) || selection.includesLibraries,
-      selection.selects(key: selection.seed ^ site)
-    else { return Self.askNever }
+    guard selection.selects(key: selection.seed ^ site) else { return Self.askNever }
     let process: VirtualProcess = thread.process
     guard process.threads.count > 1, !(selection.sparesMainThread && thread.id == process.id) else {
       return Self.askNextTime

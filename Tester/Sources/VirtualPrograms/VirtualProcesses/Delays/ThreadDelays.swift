@@ -6,15 +6,15 @@ import EddyWire
 
 /// Decides which threads of a node are delayed, and for how long.
 ///
-/// A **short** delay lasts up to 4 ms, and hits every visit of a chosen site in the code. A **long** one lasts up to 128 ms,
-/// and hits a single visit of any site. It has an ID of its own.
+/// A **short** delay lasts up to 4 ms, and hits every visit of a chosen site in the code. A **long** one lasts up to 128 ms
+/// or `--max-delay`, and hits a single visit of any site. It has an ID of its own.
 ///
 /// **Invariant.** A visit that delays no thread leaves the run unchanged, and a delay that is left out still uses up the budget.
 /// So a rerun with only the sites that came first is the same run up to the next site, and a bisection can find the sites that
 /// matter.
 final class ThreadDelays {
   enum Kind: UInt64, CaseIterable {
-    /// An instruction, or a place at which CPython may hand over the GIL.
+    /// An instruction, or a place at which CPython may switch threads.
     case code
     /// A call on a file, a socket or a lock, or a log line.
     case call
@@ -41,7 +41,7 @@ final class ThreadDelays {
 
   let selection: SiteSelection
   let report: (NodeEvent) -> Void
-  var budget = DelayBudget()
+  var budget: DelayBudget
   /// Nil without `--delay-threads`.
   private(set) var instructions: InstructionSites?
   private(set) var python: PythonSites?
@@ -63,6 +63,7 @@ final class ThreadDelays {
     report: @escaping (NodeEvent) -> Void
   ) {
     (self.selection, self.plan, self.report) = (selection, plan, report)
+    budget = DelayBudget(limit: plan.longest ?? .zero)
     salt = RandomStream.stalls.seed(from: seed)
     mayStall = plan.nodes.contains(node)
     guard plan.hasCodeSites else { return }
@@ -98,10 +99,12 @@ final class ThreadDelays {
     let lengths: [Duration] = (0..<(kind.racesWithSleeps ? 2 : 1)).map { _ in
       DelayBudget.longDelay(scale: random.next(), jitter: random.next())
     }
-    let length: Duration = lengths.reduce(.zero, max)
     let chance: Double = (plan.chance ?? selection.chance) * Double(lengths.count) / rank.squareRoot()
-    let isDrawn: Bool =
-      random.chance(chance) && longCount < plan.longLimit && budget.admitLongDelay(length, at: now)
+    let isChosen: Bool = random.chance(chance)
+    // Calls are so many that they would use up the budget before the first thread starts.
+    let share: Double = kind.racesWithSleeps ? 0.6 : kind == .call ? 0.05 : 0.25
+    let length: Duration = budget.lengthen(lengths.reduce(.zero, max), share: share, draw: random.unit())
+    let isDrawn: Bool = isChosen && longCount < plan.longLimit && budget.admitLongDelay(length, at: now)
     if isDrawn { longCount += 1 }
     // The budget may differ in a rerun, but the ID already says that this visit had a delay.
     guard plan.keptSites?.contains(site) ?? isDrawn else { return nil }
@@ -131,7 +134,7 @@ final class ThreadDelays {
     let wanted: Duration = plan.length ?? drawn
     let length: Duration = min(wanted, plan.longest ?? wanted)
     lastDelayEnd = max(lastDelayEnd, now + length)
-    return Delay(length: length, isDescribed: probe?.describesLast == true && count == probe?.count)
+    return Delay(length: length, isDescribed: count == probe?.count)
   }
 
   // MARK: Threads that wait for a delayed thread

@@ -3,6 +3,7 @@ import EddyEventLoop
 import EddyVirtualDisk
 import EddyVirtualKernel
 
+import struct EddyProcess.FileStatus
 import enum EddyProcess.FileSystem
 
 /// Gives the models access to the memory, the descriptors and the signals of traced processes.
@@ -39,6 +40,8 @@ final class TracedHost: DiskHost {
   /// Whether Linux has refused access to the memory of a process. The models' answers to it are wrong from then on.
   private(set) var hasLostAccess: Bool = false
   private let shared: SharedHost
+  /// The target of the last write that the kernel model has inspected, until a thread runs. File times need it next.
+  private var inspectedWrite: (fd: Int32, process: Int32, file: FileStatus?)?
 
   init(_ shared: SharedHost) { self.shared = shared }
 
@@ -63,6 +66,16 @@ final class TracedHost: DiskHost {
     guard duplicate >= 0 else { return nil }
     defer { close(duplicate) }
     return body(duplicate)
+  }
+
+  func writableFile(_ fd: Int32, in process: VirtualProcess) -> FileStatus? {
+    if let known = inspectedWrite, known.fd == fd, known.process == process.id { return known.file }
+    return withDuplicate(of: fd, in: process, Self.writableFile(at:)) ?? nil
+  }
+
+  func didRun(_ thread: VirtualThread) {
+    inspectedWrite = nil
+    signalCache.didRun(thread)
   }
 
   private func handle(of process: VirtualProcess) -> Int32? {
@@ -113,6 +126,10 @@ final class TracedHost: DiskHost {
     var file = eddy_open_file()
     guard eddy_descriptor_inspect(duplicate, forWriting, &file) == 0 else { return nil }
     call.file = OpenFile(file, at: duplicate)
+    if forWriting {
+      let written: FileStatus? = file.kind == EDDY_KIND_STREAM ? nil : Self.writableFile(at: duplicate)
+      inspectedWrite = (descriptor, thread.process.id, written)
+    }
     call.socket = SocketID(exactly: file.socket)
     let mayBeSignalfd: Bool =
       file.kind == EDDY_KIND_STREAM && file.socket < 0 && file.channel != EDDY_CHANNEL_PIPE

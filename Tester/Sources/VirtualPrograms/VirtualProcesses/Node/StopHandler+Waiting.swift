@@ -16,7 +16,7 @@ extension StopHandler {
 
   /// Nil if the thread was preempted or interrupted instead.
   func waitForStop(of thread: VirtualThread) -> Ptrace.Stop? {
-    defer { host.signalCache.didRun(thread) }
+    defer { host.didRun(thread) }
     countRealTime(BusyWatch.stopTime)
     var ticks = 0
     var computation: Computation?

@@ -34,6 +34,8 @@ final class OutputCollector {
   /// The number of messages, and of bytes of log, at the current instant. Both are limited.
   private var messageCount = 0
   private var logLength = 0
+  /// What has been logged, and not yet charged to a thread.
+  private var uncharged: (lines: Int, bytes: Int) = (0, 0)
 
   init(
     node number: Int, _ setup: NodeSetup, _ scheduler: Scheduler, _ table: ProcessTable,
@@ -65,7 +67,7 @@ final class OutputCollector {
   /// Closes the streams after all processes were killed.
   func reset() {
     streams = nil
-    lineCount = 0
+    (lineCount, uncharged) = (0, (0, 0))
     unreported = UnreportedLines()
     eventFile?.forgetUnfinishedLines()
   }
@@ -110,6 +112,8 @@ final class OutputCollector {
     drain(isLast: hasExited && setup.stdout != .messages && process === table.main)
     streams?.takeUnfinishedEvents(line: { log($0, from: .output) }, logLine: { log($0, from: .errors) })
     if node.mayRun || setup.stdout != .messages { reportLines(of: currentSession) }
+    scheduler.chargeLog(lines: uncharged.lines, bytes: uncharged.bytes)
+    uncharged = (0, 0)
     guard let eventFile, let process else { return }
     report(events: eventFile.take(from: process.id, hasEnded: hasExited), of: currentSession)
     for name in hasExited ? eventFile.takeMisplacedFiles() : [] {
@@ -182,6 +186,7 @@ final class OutputCollector {
     if EventLine.isEvent(line) { return unreported[stream].events.add(line) }
     let wasTooMuch = isLoggingTooMuch
     logLength += line.count
+    uncharged = (uncharged.lines + 1, uncharged.bytes + line.count)
     if !isLoggingTooMuch {
       unreported[stream].log.add(line, after: label)
     } else if !wasTooMuch {

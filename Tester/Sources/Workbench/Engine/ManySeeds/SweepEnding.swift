@@ -112,6 +112,7 @@ final class SweepEnding {
 
   private func showRemarks(of conclusion: SweepConclusion, replayed: UInt64?) {
     let isVerbose: Bool = request.logs.verbose
+    if let remark = sweep.remarkOnFirstSeeds { observer.report(remark) }
     for note in conclusion.notes(withRoutine: isVerbose, replayed: replayed) { observer.print(note) }
     for warning in conclusion.warnings + warnings.map(\.line) { observer.report(warning) }
     if isVerbose || conclusion.verdict == .unknown {
@@ -142,13 +143,22 @@ final class SweepEnding {
       .unusedFlag, "\(flags) had no effect. A sweep replays only its first failing seed, and no seed failed.")
   }
 
+  /// A flaky test that has passed may need a longer delay.
+  private var adviceOnDelays: String? {
+    guard session.planner.runsOneTest, request.isDrawn, sweep.hasVaried,
+      session.planner.texts[PlanOption.maxDelay.name] == nil
+    else { return nil }
+    let limit: String = DelayPlan.usualLimit.short
+    return "No delay was longer than \(limit). To outlast a longer sleep or timeout, add --max-delay 1000."
+  }
+
   /// Reports the last lines. Scripts expect those of a valid sweep to begin with its counts and its verdict.
   private func showResult(_ conclusion: SweepConclusion, reportLine: String?) {
     let report: SweepReport = conclusion.report
     let failures: [String] = report.failureLines(besides: shownSeed, rest: "the sweep report")
     let details: [String] =
       (failures.last == "" ? [""] : []) + failures + report.blindSpots(isVerbose: request.logs.verbose)
-      + [reportLine].compactMap(\.self)
+      + [conclusion.verdict == .valid ? adviceOnDelays : nil, reportLine].compactMap(\.self)
     // A challenge that is not solved says so itself, unless its run has no results.
     let isSilent: Bool = request.challenge != nil && conclusion.verdict == .invalid && !sweep.beginsWithAbort
     let verdict: [String] = [sweep.summary] + (isSilent ? [] : report.verdictLines)

@@ -72,6 +72,7 @@ struct SweepSession {
       isGuided: request.swarmMode == .search && test.hasPrograms, recorder: recorder
     ) { batch in SeedBatch.runAndReport(batch, isOnly: seeds.count == 1, of: session).exitCode }
     sweep.endsAtFailure = request.sweep.endsAtFailure
+    sweep.seeksFlakiness = test.planner.runsOneTest
     sweep.runsFirstAlone = sweep.endsAtFailure && test.source.hasSuspects
     sweep.pace.deadline = runner.deadline.take()
     sweep.urgent = first[...]

@@ -21,6 +21,8 @@ extension Planner {
       && texts[PlanOption.check.name] == "none" && texts[PlanOption.nodeCount.name] == "1"
   }
 
+  var runsOneTest: Bool { runsCommandAlone || runsProgramAlone }
+
   /// Threads take turns by default, which would give every seed the same schedule.
   func chooseSchedule(of plan: inout SimulationPlan) {
     let options: [PlanOption] = [.randomSchedule, .threadPriorities]

@@ -5,6 +5,8 @@ package import EddyVerdicts
 package struct DelayPlan: Sendable {
   /// The limit in seeds whose main purpose is something else, in milliseconds. It is about a time slice of Linux.
   package static let shortLimit: Double = 4
+  /// The limit without `--max-delay`. A throttled container holds a thread back for about that long.
+  package static let usualLimit: Duration = .milliseconds(128)
 
   /// Whether a thread can be delayed between two system calls. Otherwise only calls, starts and waits are sites.
   package let hasCodeSites: Bool

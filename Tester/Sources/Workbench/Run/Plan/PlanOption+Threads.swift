@@ -44,7 +44,7 @@ extension PlanOption {
 
   package static let maxDelay = PlanOption(
     "max-delay", \.conditions.longestDelay, .optional(delayLimit), onlySimulated: true,
-    help: "Cut the delays of threads to this many milliseconds. They last up to 128."
+    help: "Delay a thread for at most this many milliseconds at a time. The default is 128."
   ).limited(to: .threads)
 
   package static let delayLength = PlanOption(

@@ -106,14 +106,22 @@ extension FaultTrials: Reruns {
 
   package var diskCondition: Int? { planner.conditions.firstIndex(of: .diskErrors) }
 
-  package var delaySiteCount: Int { outcome.delaySiteCount }
+  package var delays: DelaySummary {
+    var summary = DelaySummary()
+    let limit: Duration = outcome.plan.delays?.longest ?? DelayPlan.usualLimit
+    summary.areLong = outcome.delays.sites.map(outcome.delays.longSites.contains)
+    summary.limit = min(limit, outcome.plan.delays?.length ?? limit).nanoseconds / 1_000
+    summary.isOfOneCommand = outcome.plan.options.isOneCommand
+    return summary
+  }
 
   package func flags(of variant: RunVariant) -> String? { planner.flags(of: variant) }
 
   /// Only the variants that are asked for count for the budget, so an explanation is the same with any number of jobs.
   package func rerun(_ variant: RunVariant, next: [RunVariant]) -> Rerun? {
     answer(to: .variant(variant), for: variant.purpose) {
-      runFirst(of: ([variant] + next).uniqued().filter { answers[.variant($0)] == nil }.map(task(of:)))
+      runFirst(
+        of: ([variant] + next).uniqued().filter { answers[.variant($0)] == nil }.map(task(of:)))
     }?.rerun
   }
 

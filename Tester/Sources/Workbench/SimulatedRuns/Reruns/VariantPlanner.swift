@@ -25,7 +25,7 @@ final class VariantPlanner {
 
   /// Whether a rerun of ``plan(of:)`` proves anything about the variant.
   func isEvidence(_ trial: SimulationOutcome, for variant: RunVariant) -> Bool {
-    if variant.delayProbe?.describesLast == true { return true }
+    if variant.delayProbe != nil { return true }
     let hasLostDelays: Bool = trial.plan.conditions.delaySites == [] && plan(of: variant).delays != nil
     // An abort may come before the anomaly that is sought.
     let mayAbort: Bool = outcome.failure != nil || variant.delaySites != nil
@@ -79,11 +79,9 @@ final class VariantPlanner {
       if conditions[index] != .threadDelays || variant.delaySites == nil { conditions[index].remove(&plan) }
     }
     if let length = variant.delayLength { plan.conditions.delayLength = Double(length) / 1_000 }
-    if let limit = variant.longestDelay {
-      plan.conditions.longestDelay = min(Double(limit) / 1_000, plan.conditions.longestDelay ?? .infinity)
-    }
+    if let limit = variant.longestDelay { plan.conditions.longestDelay = Double(limit) / 1_000 }
     plan.conditions.delayProbe = variant.delayProbe.map {
-      DelayProbe(site: outcome.delays.sites[$0.site], count: $0.count, describesLast: $0.describesLast)
+      DelayProbe(site: outcome.delays.sites[$0.site], count: $0.count)
     }
     if let kept = variant.delaySites {
       // No site has the ID 0. Unlike `none`, it keeps the breakpoints and the CPUs of Go.

@@ -1,0 +1,52 @@
+import Foundation
+import TesterSupport
+import Testing
+
+@testable import CommandLineTests
+
+extension PythonSiteTests {
+  @Suite(.long, .needs(freeThreaded)) struct Long {
+    private let suite = PythonSiteTests()
+
+    @Test(
+      arguments: ["/usr/bin/python3", withGIL],
+      ["items = (*list(items), 1)", "items = items.__add__((1,))"])
+    func theReturnOfAnyCallableInCIsASite(python: String, statement: String) throws {
+      try expectContains(suite.sweep(python, statement).text, "an item was lost")
+    }
+
+    /// CPython keeps the GIL when a Python function returns to another.
+    @Test(arguments: ["/usr/bin/python3", withGIL], ["items += (1,)", "items = (lambda: items)() + (1,)"])
+    func aStatementThatTheGILProtectsPasses(python: String, statement: String) throws {
+      let run = try suite.sweep(python, statement)
+      expectEqual(run.code, 0, "\(run.text)")
+    }
+
+    @Test func aLockProtectsAStatementWithoutTheGIL() throws {
+      let run = try suite.sweep(
+        freeThreaded, "with globals().setdefault(0, threading.Lock()): items += (1,)")
+      expectEqual(run.code, 0, "\(run.text)")
+    }
+
+    @Test(arguments: [withGIL, freeThreaded]) func aRaceIsNamedUnderAProfiler(python: String) throws {
+      let profiled = "import sys; sys.setprofile(lambda *_: 0); " + FlakyTestTests.lazy
+      let folder = try FlakyTestTests().folder(["test_lazy.py": profiled])
+      let text = try FlakyTestTests().search("\(python) -IS test_lazy.py", in: folder)
+      #expect(text.contains(/Cause: .* is delayed at `(use|__init__) \(test_lazy.py:[389]\)`/), "\(text)")
+    }
+
+    @Test(arguments: ["/usr/bin/python3", withGIL]) func theHooksOutliveTheModules(python: String) throws {
+      let source = """
+        import sys, threading
+        class Last:
+            def __del__(self, length=len): length(""), [0 for _ in "ab"]
+        sys.last = Last()
+        thread = threading.Thread(); thread.start(); thread.join()
+        """
+      let folder = try FlakyTestTests().folder(["last.py": source])
+      let run = try folder.eddy("simulate --run '\(python) last.py' --delay-threads --seed 1")
+      expectLacks(run.text, "Exception")
+      expectContains(run.text, "reproducible: yes")
+    }
+  }
+}
