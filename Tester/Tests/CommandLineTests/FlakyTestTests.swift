@@ -87,18 +87,27 @@ import Testing
     expectEqual(run.code, 1)
   }
 
+  @Test(arguments: [("exit 1", "--delay-threads", 10), ("exit $((SRANDOM % 3 + 1))", "", 14)])
+  func otherSweepsGoOn(command: String, flags: String, listed: Int) throws {
+    let text = try folder([:]).eddy("simulate --run '\(command)' \(flags) --seeds 1..14 --no-reruns").text
+    expectContains(text, "\n14 seeds, 14 failing")
+    expectEqual(text.split(separator: "\n").count { $0.hasPrefix("seed ") }, listed, "\(text)")
+    expectLacks(text, "not flaky")
+  }
+
   @Test(arguments: ["--as-given", "--as-given --random-schedule"])
   func aBusyWaitPaysForItsLogLines(flags: String) throws {
     let source = """
       import sys, threading
       done, count = threading.Event(), 0
       threading.Timer(0.1, done.set).start()
-      while not done.is_set():
+      while not done.is_set() and count < 30_000:
           count += 1
           print("waiting", file=sys.stderr)
       assert count < 30_000, count
       """
-    let run = try folder(["wait.py": source]).eddy("simulate --run 'python3 -IS wait.py' \(flags)")
+    let run = try folder(["wait.py": source]).eddy(
+      "simulate --run 'python3 -IS wait.py' \(flags) --no-reruns")
     expectEqual(run.code, 0, "\(run.text.suffix(1_000))")
     expectContains(run.text, "reproducible: yes")
   }

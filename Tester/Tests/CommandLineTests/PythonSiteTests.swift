@@ -12,6 +12,10 @@ import Testing
   static func program(_ statement: String) -> String {
     """
     import threading
+    class Shelf:
+        def get(self): return items
+        def each(self): yield
+    shelf = Shelf()
     def run(add):
         global items
         items = ()

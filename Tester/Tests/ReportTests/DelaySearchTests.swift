@@ -1,6 +1,7 @@
 import EddyCheckers
 import EddyHistory
 import EddyReport
+import EddyRun
 import EddyTiming
 import TesterSupport
 import Testing
@@ -24,7 +25,7 @@ import Testing
         guard self.reruns.contains(variant) || self.reruns.count < answered else { return nil }
         self.reruns.insert(variant)
         let sites = variant.delaySites ?? (variant.removedConditions.isEmpty ? Set(0..<64) : [])
-        let isFailing = fails(sites, variant.delayLength ?? variant.longestDelay ?? 2_000)
+        let isFailing = fails(sites, variant.delayLength ?? min(variant.longestDelay ?? .max, 2_000))
         var rerun = isFailing ? Rerun(failed) : Rerun(signatures: [])
         rerun.delayDescription = variant.delayProbe.map { "site \($0.site) is delayed" }
         return rerun
@@ -48,6 +49,11 @@ import Testing
     }
     expectContains(line, "occurs when site 41 is delayed, and")
     #expect(line.contains(/about 1[01]\d ms/), "\(line)")
+  }
+
+  @Test func aLengthThatPassesIsNeverTheShortest() {
+    let line = cause { sites, length in sites.contains(5) && length == 2_000 }
+    expectContains(line, "about 2 ms")
   }
 
   @Test(arguments: 0..<12) func anInterruptedSearchDoesNotRuleOutFaults(answered: Int) {

@@ -37,6 +37,7 @@ package final class VirtualThread {
   package var lastFaultPoint: UInt64 = 0
   /// Whether the thread's next call is one that a delay has made it repeat.
   package var repeatsCall = false
+  package var logBudget: LogBudget = LogBudget()
   /// The time before which the thread gets no turn.
   package var stallEnd: Instant?
   /// The call in which the thread was blocked until its next turn, and whether its time ran out.

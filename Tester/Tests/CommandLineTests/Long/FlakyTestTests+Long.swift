@@ -161,7 +161,7 @@ extension FlakyTestTests {
       try expectLacks(folder.eddy("simulate --run ./up --seeds 1..2 --max-delay 4").text, "has no effect")
     }
 
-    @Test(arguments: [("ruby -e Thread.new{}.join", "Ruby"), ("node -e 1", "Node.js")])
+    @Test(arguments: [("ruby -e Thread.new{}.join", "Ruby"), ("node -e 1", "JavaScript")])
     func aSweepNamesARuntimeWithoutSites(command: String, name: String) throws {
       guard isInstalled(String(command.prefix(4))) else { return try skip("it needs \(name)") }
       let run = try suite.folder([:]).eddy("simulate --run '\(command)' --swarm --seeds 1..3")

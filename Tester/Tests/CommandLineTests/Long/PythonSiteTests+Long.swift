@@ -5,37 +5,41 @@ import Testing
 @testable import CommandLineTests
 
 extension PythonSiteTests {
-  @Suite(.long, .needs(freeThreaded)) struct Long {
+  @Suite(.long) struct Long {
     private let suite = PythonSiteTests()
+    private static let withGILs = ["/usr/bin/python3"] + (isInstalled(freeThreaded) ? [withGIL] : [])
 
     @Test(
-      arguments: ["/usr/bin/python3", withGIL],
-      ["items = (*list(items), 1)", "items = items.__add__((1,))"])
-    func theReturnOfAnyCallableInCIsASite(python: String, statement: String) throws {
+      arguments: withGILs,
+      ["items = (*list(items), 1)", "items = items.__add__((1,))", "items = shelf.get(*()) + (1,)"])
+    func theReturnOfACallThroughCIsASite(python: String, statement: String) throws {
       try expectContains(suite.sweep(python, statement).text, "an item was lost")
     }
 
     /// CPython keeps the GIL when a Python function returns to another.
-    @Test(arguments: ["/usr/bin/python3", withGIL], ["items += (1,)", "items = (lambda: items)() + (1,)"])
+    @Test(arguments: withGILs, ["items += (1,)", "items = shelf.get() + (1,)", "items += (shelf.each(),)"])
     func aStatementThatTheGILProtectsPasses(python: String, statement: String) throws {
       let run = try suite.sweep(python, statement)
       expectEqual(run.code, 0, "\(run.text)")
     }
 
-    @Test func aLockProtectsAStatementWithoutTheGIL() throws {
+    @Test(.needs(freeThreaded)) func aLockProtectsAStatementWithoutTheGIL() throws {
       let run = try suite.sweep(
         freeThreaded, "with globals().setdefault(0, threading.Lock()): items += (1,)")
       expectEqual(run.code, 0, "\(run.text)")
     }
 
-    @Test(arguments: [withGIL, freeThreaded]) func aRaceIsNamedUnderAProfiler(python: String) throws {
+    @Test(.needs(freeThreaded), arguments: [withGIL, freeThreaded]) func aRaceIsNamedUnderAProfiler(
+      python: String
+    ) throws {
       let profiled = "import sys; sys.setprofile(lambda *_: 0); " + FlakyTestTests.lazy
       let folder = try FlakyTestTests().folder(["test_lazy.py": profiled])
-      let text = try FlakyTestTests().search("\(python) -IS test_lazy.py", in: folder)
+      let text = try FlakyTestTests().search(
+        "\(python) -IS test_lazy.py", in: folder, "--delay-threads --as-given")
       #expect(text.contains(/Cause: .* is delayed at `(use|__init__) \(test_lazy.py:[389]\)`/), "\(text)")
     }
 
-    @Test(arguments: ["/usr/bin/python3", withGIL]) func theHooksOutliveTheModules(python: String) throws {
+    @Test(arguments: withGILs) func theHooksOutliveTheModules(python: String) throws {
       let source = """
         import sys, threading
         class Last:

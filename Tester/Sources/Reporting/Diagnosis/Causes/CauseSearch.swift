@@ -223,7 +223,7 @@ struct CauseSearch {
   /// - Parameters:
   ///   - fault: The failing variant keeps its timing until this fault starts, so that the fault hits the same moment.
   ///   - control: The variant without the suspected cause.
-  ///   - isBrief: Whether one rerun of each is enough.
+  ///   - isBrief: Whether one rerun of each is enough, because the timing of the run can hardly differ.
   func confirm(_ failing: RunVariant, from fault: Int?, against control: RunVariant?, isBrief: Bool = false)
     -> Confirmation
   {

@@ -8,6 +8,8 @@ struct DelaySearch {
   static let shortestLength: Int = 1
   /// The limit on the delays at a site that is not long.
   private static let shortLimit: Int = 4_000
+  /// The same at any site, unless `--max-delay` raises it.
+  private static let usualLimit: Int = 128_000
   /// The deciding delay of a site is sought among so many of its first delays.
   private static let counts: [Int] = [1, 2, 4, 16, 64]
 
@@ -43,12 +45,12 @@ struct DelaySearch {
   func shortest(_ enough: RunVariant) -> (variant: RunVariant, length: Int)? {
     let hasLong: Bool = enough.delaySites?.contains { delays.areLong[$0] } == true
     let limit: Int = enough.delayLength ?? min(delays.limit, hasLong ? .max : Self.shortLimit)
+    // The failure may need some delays to be longer than others. But a cut in a raised limit would draw other lengths.
+    let cuts: Bool = enough.delayLength == nil && limit <= Self.usualLimit
     func variant(_ length: Int) -> RunVariant {
-      if enough.delaySites?.count == 1 { return enough.withDelays(of: length) }
-      // The failure may need some delays to be longer than others.
       var cut: RunVariant = enough
       cut.longestDelay = length
-      return cut
+      return cuts ? cut : enough.withDelays(of: length)
     }
     guard let isRace = search.occurs(in: variant(Self.shortestLength)) else { return nil }
     if isRace { return (variant(Self.shortestLength), Self.shortestLength) }
@@ -60,7 +62,7 @@ struct DelaySearch {
       guard let fails = search.occurs(in: variant(middle * 1_000)) else { return nil }
       if fails { (failing, best) = (middle, variant(middle * 1_000)) } else { passing = middle }
     }
-    return (best, failing * 1_000)
+    return cuts || best.delayLength != nil ? (best, failing * 1_000) : nil
   }
 
   /// A clause on the last delay at a site that the failure needs. Later ones may even follow the failure.

@@ -32,6 +32,9 @@ typedef enum {
 /// Whether a process's executable has function symbols, and one for starting a thread. False for Go.
 bool eddy_sites_expect_threads(int32_t process);
 
+/// The interpreter or virtual machine in a process, whose programs have no sites; null if there is none.
+const char *eddy_sites_runtime(int32_t process);
+
 /// Stores the sites with the lowest keys, up to a quota for each class, and returns their number. A Go program must have
 /// started, because its tables are found through relocated pointers.
 int32_t eddy_sites_sample(int32_t process, uint64_t seed, const int32_t quotas[EDDY_SITE_CLASS_COUNT], eddy_site *sites);

@@ -29,6 +29,7 @@ get_affinity, read, get_frame = posix.sched_getaffinity, posix.read, sys._getfra
 monitoring: "Any" = getattr(sys, "monitoring", None)
 has_gil = getattr(sys, "_is_gil_enabled", lambda: True)
 threading: "Any" = sys.modules.get("threading")
+gc: "Any" = sys.modules.get("gc") or __import__("gc") and sys.modules.pop("gc")
 credit = CREDIT
 # The owners in whose code the seed has sites.
 wanted = {OWN}
@@ -103,27 +104,49 @@ def start_sites() -> None:
 
 # Python 3.12 and later
 
-# The code whose instructions are sites.
+# The code that has events of its own.
 watched: "dict[int, CodeType]" = {}
+# A method that is called with `*` or `**` returns through C, but without the event for that.
+STAR_CALL = [each for each in (lambda f: f(*f)).__code__.co_code[::2] if each][-2]
+METHOD = type(ask.__get__(0))
+star_calls: "set[tuple[int, int]]" = set()
 # The instructions that touch nothing that other threads can see.
 PRIVATE = set((lambda a, b: (c := a, 1, None) if a is b else not c).__code__.co_code[::2])  # noqa: F821
 
 
 def find_tool() -> int:
-    """An ID that is not reserved for debuggers, coverage tools or profilers, or 0."""
-    return next((tool for tool in (4, 3) if monitoring.get_tool(tool) in (None, "eddy")), 0)
+    """The ID of the hooks, or a free one that debuggers, coverage tools and profilers do not use, or 0."""
+    return next((tool for name in ("eddy", None) for tool in (5, 4, 3) if monitoring.get_tool(tool) == name), 0)
 
 
-def on_start(code: "CodeType", offset: int, exception: object = None) -> None:
+def add_events(code: "CodeType", events: int) -> None:
+    known = monitoring.get_local_events(find_tool(), code)
+    if not known & events:
+        watched[id(code)] = code
+        monitoring.set_local_events(find_tool(), code, known | events)
+
+
+def on_start(code: "CodeType", offset: int) -> None:
     if spend():
         watch(code)
         visit_start(get_frame(1))
 
 
-def on_call(code: "CodeType", offset: int, callee: object, argument: object) -> object:
+def on_call(code: "CodeType", offset: int, callee: "Any", argument: object) -> object:
     """Only this event can turn off the next one."""
     is_site = owner(code) in wanted and visits_left.get((code.co_filename, code.co_firstlineno, 2 * offset), 0) < NEVER // 2
-    return None if is_site and spend(1) else monitoring.DISABLE
+    if not (is_site and spend(1)):
+        return monitoring.DISABLE
+    if type(callee) is METHOD and type(callee.__func__) is type(on_call) and code.co_code[offset] == STAR_CALL:
+        star_calls.add((id(code), offset))
+        add_events(callee.__func__.__code__, monitoring.events.PY_RETURN)
+    return None
+
+
+def on_method_return(code: "CodeType", offset: int, result: object) -> None:
+    caller = get_frame(1).f_back
+    if spend() and caller and (id(caller.f_code), caller.f_lasti) in star_calls:
+        visit(caller.f_code, caller.f_lasti)
 
 
 def on_return(code: "CodeType", offset: int, callee: object, argument: object) -> None:
@@ -143,9 +166,8 @@ def on_instruction(code: "CodeType", offset: int) -> object:
 
 def watch(code: "CodeType") -> None:
     """Without the GIL, another thread can come between any two instructions."""
-    if not has_gil() and owner(code) == OWN and id(code) not in watched:
-        watched[id(code)] = code
-        monitoring.set_local_events(find_tool(), code, monitoring.events.INSTRUCTION)
+    if not has_gil() and owner(code) == OWN:
+        add_events(code, monitoring.events.INSTRUCTION)
 
 
 def start_monitoring() -> None:
@@ -153,7 +175,8 @@ def start_monitoring() -> None:
     if monitoring.get_tool(tool) is None:
         monitoring.use_tool_id(tool, "eddy")
     hooks = {events.PY_START: on_start, events.PY_RESUME: on_start, events.CALL: on_call, events.JUMP: on_jump}
-    for event, hook in {**hooks, events.C_RETURN: on_return, events.INSTRUCTION: on_instruction}.items():
+    others = {events.C_RETURN: on_return, events.PY_RETURN: on_method_return, events.INSTRUCTION: on_instruction}
+    for event, hook in {**hooks, **others}.items():
         monitoring.register_callback(tool, event, hook)
     monitoring.set_events(tool, sum(hooks))
     for innermost in () if has_gil() else sys._current_frames().values():
@@ -163,8 +186,8 @@ def start_monitoring() -> None:
 
 def stop_monitoring() -> None:
     monitoring.set_events(find_tool(), 0)
-    while watched:
-        monitoring.set_local_events(find_tool(), watched.popitem()[1], 0)
+    for code in list(watched.values()):
+        monitoring.set_local_events(find_tool(), code, 0)
     ask(REPEAT)
 
 
@@ -174,6 +197,20 @@ CACHE, JUMP_WITHOUT_SWITCH, CALLS = 0, 134, (142, 171)
 # Tracing is slow, so a function of a library is traced only so often.
 TRACED_CALLS = 16
 call_counts: "dict[tuple[str, int], int]" = {}
+generator_calls: "dict[tuple[str, int, int], bool]" = {}
+last_generator = 0
+
+
+def makes_generator(code: "CodeType", offset: int) -> bool:
+    """Such a call keeps the GIL, and has no event. Only its result shows it, as the newest object of the garbage collector."""
+    global last_generator
+    key = (code.co_filename, code.co_firstlineno, offset)
+    if key not in generator_calls:
+        newest = gc.get_objects(0)[-2:] if gc.get_count()[0] < 10_000 else []
+        found = [id(each) for each in newest if type(each).__name__ in ("generator", "coroutine", "async_generator")]
+        generator_calls[key] = bool(found) and found[-1] != last_generator
+        last_generator = found[-1] if found else 0
+    return generator_calls[key]
 
 
 def profile(frame: "FrameType", event: str, argument: object) -> None:
@@ -205,7 +242,7 @@ def trace(frame: "FrameType", event: str, argument: object) -> "Any":
             previous, last = last, frame.f_lasti
             if last <= previous and instructions[previous] != JUMP_WITHOUT_SWITCH:
                 visit(code, last)
-            elif previous >= 0 and instructions[previous] in CALLS:
+            elif previous >= 0 and instructions[previous] in CALLS and not makes_generator(code, previous):
                 visit(code, previous)
         elif event != "line":
             last = -1

@@ -20,14 +20,13 @@ package struct CPUBudget {
   /// The shortest sleep of a busy thread. A node that makes no call for this long has rested.
   private static let tick = Duration.milliseconds(1)
 
-  private let allowance: Duration
   private var bookedUntil = Instant.zero
   /// When the node last made a call, or when the last sleep of a busy thread ends.
   private var activeUntil = Instant.zero
   /// Since when the node has been over its allowance without resting.
   private var busySince: Instant?
 
-  package init(allowance: Duration = Self.allowance) { self.allowance = allowance }
+  package init() {}
 
   /// The factor by which costs are multiplied.
   package func slowdown(at now: Instant) -> Int {
@@ -44,7 +43,7 @@ package struct CPUBudget {
 
   /// How long a thread must sleep before it makes more calls. Nil while the node is within its allowance.
   package mutating func takeDelay(at now: Instant) -> Duration? {
-    let debt = bookedUntil - now - allowance
+    let debt = bookedUntil - now - Self.allowance
     guard debt > .zero else { return nil }
     let delay = max(debt, Self.tick)
     busySince = busySince ?? now

@@ -70,18 +70,15 @@ final class InstructionSites {
   }
 
   private func reportCoverage(of process: VirtualProcess, named name: String) {
-    let runtime: Runtime? = Runtime(file: name)
-    let hasSites: Bool = tables[process.id] != nil && runtime == nil
-    delays.report(NodeEvent(.threadedCode(hasSites: hasSites), runtime?.name ?? name))
-    guard hasSites else { return }
+    let runtime: String? = eddy_sites_runtime(process.id).map { String(cString: $0) }
+    delays.report(NodeEvent(.threadedCode(hasSites: tables[process.id] != nil), runtime ?? name))
+    if let runtime { return delays.report(NodeEvent(.threadedCode(hasSites: false), runtime)) }
+    guard tables[process.id] != nil else { return }
     for mapping in MemoryMapping.all(of: process) where mapping.isOfFile && mapping.permissions.contains("x")
     {
       let file = String(mapping.name.split(separator: "/").last ?? "")
       let isOfSystem: Bool = mapping.name.hasPrefix("/lib") || mapping.name.hasPrefix("/usr/lib")
-      guard let other = Runtime(file: file)?.name ?? (file == name || isOfSystem ? nil : file) else {
-        continue
-      }
-      delays.report(NodeEvent(.threadedCode(hasSites: false), other))
+      if file != name, !isOfSystem { delays.report(NodeEvent(.threadedCode(hasSites: false), file)) }
     }
     guard process.isParallelGo,
       process.procFile("environ").split(separator: 0).contains(where: {

@@ -23,10 +23,6 @@ final class Scheduler {
   /// The number of calls that a thread can make between two delays. A thread that makes few calls is rarely delayed.
   private static let callsPerBill = 64
 
-  /// The nanoseconds that a log line takes, and each of its bytes. The first 3,000 short lines of a burst are free.
-  private static let logCost: (line: Int, byte: Int) = (10_000, 20)
-  private static let freshLogBudget: CPUBudget = CPUBudget(allowance: .milliseconds(32))
-
   unowned var handler: (any SyscallHandler)!
   private(set) var now = Instant.zero
   /// How far ``now``, which all parts of the node go by, is behind the run's time.
@@ -45,7 +41,6 @@ final class Scheduler {
   private var freeFileAccesses = 0
   var backoff = PreemptionBackoff()
   private var budget = CPUBudget()
-  private var logBudget: CPUBudget = freshLogBudget
   /// The call at which a thread last had to sleep because the node is busy.
   private var lastDelayedCall: SyscallNumber?
 
@@ -139,7 +134,7 @@ final class Scheduler {
     paused = nil
     haltEnd = .zero
     backoff = PreemptionBackoff()
-    (budget, logBudget) = (CPUBudget(), Self.freshLogBudget)
+    budget = CPUBudget()
   }
 
   // MARK: CPU time
@@ -162,20 +157,7 @@ final class Scheduler {
     return delay
   }
 
-  /// Charges what the running thread has logged in its turn. After a flood, its next turn has to wait.
-  func chargeLog(lines: Int, bytes: Int) {
-    guard lines > 0, let current else { return }
-    logBudget.charge(lines * Self.logCost.line + bytes * Self.logCost.byte, at: now)
-    guard let delay = logBudget.takeDelay(at: now) else { return }
-    current.stallEnd = max(current.stallEnd ?? now, now + delay)
-  }
-
   // MARK: Turns
-
-  /// How long a thread must wait before it may run.
-  func takeStall(of thread: VirtualThread) -> Duration? {
-    thread.stallEnd.take().flatMap { $0 > now ? $0 - now : nil }
-  }
 
   /// Returns whether a file access is exempt from the time slice. With a random order no access is exempt, because
   /// threads can race through files.

@@ -64,8 +64,8 @@ final class StopHandler: SyscallHandler {
   var fileTimes: FileTimes { sharedHost.fileTimes }
 
   func beginTurn(of thread: VirtualThread) -> Step {
-    if let stall = scheduler.takeStall(of: thread) {
-      return scheduler.sleep(thread, thread.resumption, for: stall)
+    if let end = thread.stallEnd.take(), end > scheduler.now {
+      return scheduler.sleep(thread, thread.resumption, for: end - scheduler.now)
     }
     freeCallCount = 0
     kernel.updateClock(of: thread.process)
@@ -142,7 +142,7 @@ final class StopHandler: SyscallHandler {
       output.streams?.isLog($0, includesOutput: setup.stdout == .log, session: table.sessions[process.id])
         == true
     }
-    // Log lines are charged after the turn, so that they leave the schedule as it is, unless the node is busy already.
+    // Log lines are charged after the turn, unless the node is busy already.
     if isLog == true { return (scheduler.busyCall == nil ? nil : delayIfBusy(call, thread)) ?? run(thread) }
     guard table.redirected.contains(process.id), kernel.writesAtOnce(call, by: thread) else { return nil }
     return delayIfBusy(call, thread) ?? passThrough(call, of: thread)
@@ -151,7 +151,7 @@ final class StopHandler: SyscallHandler {
   /// Charges a call to the node's CPU. If the node is busy, the thread sleeps and then makes the call again.
   private func delayIfBusy(_ call: Syscall, _ thread: VirtualThread) -> Step? {
     guard
-      let delay = scheduler.charge(call.number, to: thread) ?? scheduler.takeStall(of: thread)
+      let delay = scheduler.charge(call.number, to: thread) ?? thread.logBudget.delay(at: scheduler.now)
         ?? table.delays?.pauseBeforeCall(at: scheduler.now)
     else { return nil }
     if scheduler.slowdown > 1, !hasWarnedOfSlowdown {

@@ -112,7 +112,7 @@ final class OutputCollector {
     drain(isLast: hasExited && setup.stdout != .messages && process === table.main)
     streams?.takeUnfinishedEvents(line: { log($0, from: .output) }, logLine: { log($0, from: .errors) })
     if node.mayRun || setup.stdout != .messages { reportLines(of: currentSession) }
-    scheduler.chargeLog(lines: uncharged.lines, bytes: uncharged.bytes)
+    scheduler.current?.logBudget.charge(lines: uncharged.lines, bytes: uncharged.bytes, at: scheduler.now)
     uncharged = (0, 0)
     guard let eventFile, let process else { return }
     report(events: eventFile.take(from: process.id, hasEnded: hasExited), of: currentSession)

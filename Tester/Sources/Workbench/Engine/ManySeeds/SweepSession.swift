@@ -72,7 +72,8 @@ struct SweepSession {
       isGuided: request.swarmMode == .search && test.hasPrograms, recorder: recorder
     ) { batch in SeedBatch.runAndReport(batch, isOnly: seeds.count == 1, of: session).exitCode }
     sweep.endsAtFailure = request.sweep.endsAtFailure
-    sweep.seeksFlakiness = test.planner.runsOneTest
+    // With these flags, every seed has delays, and they may hit a race each time.
+    sweep.seeksFlakiness = test.planner.runsOneTest && !request.has(.delayThreads) && !request.has(.nemesis)
     sweep.runsFirstAlone = sweep.endsAtFailure && test.source.hasSuspects
     sweep.pace.deadline = runner.deadline.take()
     sweep.urgent = first[...]
