@@ -72,7 +72,7 @@ extension RunFailure.Cause {
     case .crashed, .ended, .closed, .noAnswer, .setupFailed: .nodeDown
     case .malformedLine, .additionalKey, .overlongLine, .unknownDestination, .unknownSource: .protocolError
     case .notStarted, .endlessExchange, .endlessTimers, .processes, .memory, .unreadInput, .messagesInFlight,
-      .log:
+      .messageStorm, .log:
       .resource
     }
   }

@@ -55,6 +55,11 @@ extension RunFailure: CustomStringConvertible {
       \(subject) sent the last of \(count) messages while no time passed. Check whether nodes reply to \
       each other's replies, or retry immediately after an error.
       """
+    case .messageStorm(let sentence):
+      """
+      The run was stopped by a message storm. \(sentence) Check whether a node passes on a message that it has \
+      seen before.
+      """
     case .endlessTimers(let count): NodeFailure.endlessTimers(count: count).explanation(of: subject)
     case .processes(let count):
       """

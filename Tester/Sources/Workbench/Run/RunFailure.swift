@@ -26,6 +26,8 @@ public struct RunFailure: Error, Equatable, Sendable {
     case unknownSource(String, [UInt8])
     /// Nodes and services exchanged more than this number of messages at one instant; the node sent the last.
     case endlessExchange(count: Int)
+    /// Nodes multiply the same messages, which the sentence names; the node sent the last.
+    case messageStorm(String)
     /// The node's timers expired more than this number of times at one instant.
     case endlessTimers(count: Int)
     /// The node has more than this number of processes.
@@ -43,6 +45,9 @@ public struct RunFailure: Error, Equatable, Sendable {
     /// The node answered a request of the setup with another message than expected.
     case setupFailed(expected: String, got: String)
   }
+
+  /// Whether it needs no further run: that would cost as much again, and add nothing to its description.
+  package var isStorm: Bool { if case .messageStorm = cause { true } else { false } }
 
   /// The kind of failure.
   public var cause: Cause

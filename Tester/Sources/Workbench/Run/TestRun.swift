@@ -60,6 +60,7 @@ public final class TestRun {
   /// Whether the nodes are programs, which a run treats as Maelstrom does: see ``OddLines``, and each message that they are
   /// given has its number as `id`. To be set before the run begins.
   @exclusivity(unchecked) package var hasPrograms = false
+  @exclusivity(unchecked) private var storms: StormWatch = StormWatch()
   @exclusivity(unchecked) var oddLines = OddLines()
   var loggedFailures = LoggedFailures()
   /// A sentence about a node whose last line is a reply without a newline; nil if there is none.
@@ -187,6 +188,11 @@ extension TestRun {
       }
       if context.raft.countsUsage {
         context.raft.noteMessage(from: node, to: receiver, length: line.count, at: context.now)
+      }
+      if case .node = receiver, workloadDriver != nil,
+        let sentence = storms.add(parsed.message, at: context.now, operations: progress.invoked)
+      {
+        return fail(RunFailure(.messageStorm(sentence), node: options.nodes[node]))
       }
       context.loops?.noteSent(
         parsed.message, number: context.network.nextID, by: options.nodes[node], at: context.now)

@@ -54,6 +54,15 @@ package struct FailureShrinker {
     return shrinker.shrink(original.plan)
   }
 
+  /// Returns the smallest plan that a short search finds. Its run need only have one of the original's failures.
+  package func shrinkBriefly() -> SimulationPlan {
+    var shrinker = Shrinker(attempts: 80) { plan in
+      rerun(plan)?.signatures.contains(where: failure.signatures.contains) == true
+    }
+    shrinker.operationBudget = 30_000
+    return shrinker.shrink(original.plan)
+  }
+
   private func rerun(_ plan: SimulationPlan) -> Rerun? { trials.rerun(plan, summary: Rerun.init(candidate:)) }
 
   /// The run of a plan if it has the same failure, and still has the faults that the original needs.

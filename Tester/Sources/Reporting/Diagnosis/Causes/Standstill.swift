@@ -188,7 +188,7 @@ final class Standstill {
     for message in messages where message.id > first.id && message.type == first.type {
       guard let last = hops.last, let arrival = last.received.first else { break }
       if message.source == last.destination, (arrival...arrival + .milliseconds(10)).contains(message.sent),
-        message.fieldValues == first.fieldValues
+        Message(accepted: message.line).fieldValues == Message(accepted: first.line).fieldValues
       {
         hops.append(message)
       }

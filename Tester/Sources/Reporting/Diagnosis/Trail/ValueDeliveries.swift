@@ -58,6 +58,12 @@ final class ValueDeliveries {
     guard let reader = value.reader, let fate = certain else { return trail(of: value, []) }
     let isWhole: Bool = recording.hasAllMessages && !isOpaque
     if value.isConcurrent, fate.losses.isEmpty, fate.overtaker == nil { return AnomalyExplanation() }
+    if isWhole, fate.cause != .lostMessage,
+      let forgotten = ForgottenValue(value, carriers: carriers, recording)
+    {
+      return AnomalyExplanation(
+        causes: [.forgotten], messages: forgotten.messages.map(\.id), headline: forgotten.sentence)
+    }
     var account: AnomalyExplanation = trail(of: value, fate.decisiveMessages)
     account.losses = fate.losses.map(\.id)
     account.messages =

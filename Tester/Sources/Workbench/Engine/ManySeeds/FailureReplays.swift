@@ -64,7 +64,9 @@ struct FailureReplays {
         observer.progress("\(action) seed \(seed) for the sweep report.", isVerbose: request.logs.verbose)
       }
       do {
-        let directory: RunDirectory? = try replay(seed) { try $0.storeQuietly($1, withReruns: explains) }
+        let directory: RunDirectory? = try replay(seed) {
+          try $0.storeQuietly($1, withReruns: explains)?.directory
+        }
         if let directory { didStore(seed, directory.path) }
       } catch {
         observer.print(.warning(.runNotStored, "seed \(seed) was not stored: \(error)"))

@@ -14,7 +14,7 @@ struct SeedBatch {
   var plans: [UInt64] = []
   /// The failures that the sweep has already found.
   var failures: Set<FailureSignature> = []
-  /// Stores the runs that the sweep will show; nil if the sweep replays them.
+  /// Stores the runs that the sweep will show, unless the sweep has to replay them.
   var keep: ((SimulationOutcome, RunVerdict) -> KeptRun?)?
 
   private var endsAtFailure: Bool { test.request.sweep.endsAtFailure }
@@ -28,8 +28,10 @@ struct SeedBatch {
     session.runner.becomeJob(on: batch.processor)
     var own = SeedBatch(test: session.test, plans: batch.plans, failures: batch.failures)
     // Reruns, and flags that print more of the run, need a replay.
-    if !session.test.source.searchesForCauses, !session.request.showsMoreOfRun {
-      own.keep = { session.keep($0, $1, after: batch.keptRuns, isOnly: isOnly) }
+    own.keep = { (outcome: SimulationOutcome, verdict: RunVerdict) -> KeptRun? in
+      let isExplained: Bool = outcome.failure?.isStorm ?? !session.test.source.searchesForCauses
+      guard isExplained, !session.request.showsMoreOfRun else { return nil }
+      return session.keep(outcome, verdict, after: batch.keptRuns, isOnly: isOnly)
     }
     do { return try own.run(batch.seeds) } catch {
       Job.send(.aborted(reason: "\(error)"))
@@ -92,7 +94,7 @@ struct SeedBatch {
   /// The sweep's progress line has room for either what a slow seed waits for, or how far it has come.
   private func reportingProgress(of seed: UInt64) -> RunSettings {
     var settings = RunSettings()
-    settings.keptData = keep == nil ? nil : test.keptData
+    settings.keptData = test.source.searchesForCauses || test.request.showsMoreOfRun ? nil : test.keptData
     var waiting: String?
     var isSlow = false
     let send: (String) -> Void = { progress in

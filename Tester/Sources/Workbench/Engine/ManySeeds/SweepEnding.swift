@@ -21,6 +21,8 @@ final class SweepEnding {
   private var reportFile: SweepReportFile
   /// The seed whose run has been shown. The last lines leave out its failures.
   private var shownSeed: UInt64?
+  /// The directory of a smaller run with that seed's failure.
+  private var smallerRun: String?
 
   init(
     of sweep: SeedSweep, part: SeedRanges, among whole: SeedRanges, warnings: [Diagnostic],
@@ -62,7 +64,7 @@ final class SweepEnding {
     let directory: String? = first.flatMap { reportFile.directories[$0] }
     // A sweep that ends at its first failure has nothing to add to the report of that run.
     if let directory, conclusion.verdict == .invalid, request.sweep.endsAtFailure || part.count == 1 {
-      written = .written("\(directory)/index.html")
+      written = .written("\(smallerRun ?? directory)/index.html")
     }
     showResult(conclusion, reportLine: written?.announce(in: request.store))
     let verdict: TestVerdict = verdict(of: conclusion.verdict, replayed: try replayed.get())
@@ -95,6 +97,8 @@ final class SweepEnding {
 
   /// Returns the verdict of the first seed's replay; nil if there is no time for it.
   private func replayFailures(first: UInt64, of conclusion: SweepConclusion) throws -> TestVerdict? {
+    var session: SimulationSession = session
+    session.didShrink = { self.smallerRun = $0 }
     let replays = FailureReplays(sweep: sweep, session: session) { self.reportFile.link($0, to: $1) }
     guard replays.hasTimeToReplay(first) else { return nil }
     // The evidence above may be that of a seed that has failed earlier in the same way.

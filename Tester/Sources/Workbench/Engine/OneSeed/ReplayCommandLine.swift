@@ -85,7 +85,7 @@ extension TestRequest {
 
 // The arguments after `--` belong to the nodes.
 extension [String] {
-  fileprivate func adding(flags: [String]) -> [String] {
+  func adding(flags: [String]) -> [String] {
     let end: Int = firstIndex(of: "--") ?? count
     return self[..<end] + flags + self[end...]
   }

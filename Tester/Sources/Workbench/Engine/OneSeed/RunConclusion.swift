@@ -49,6 +49,15 @@ struct RunConclusion {
   /// Called with what was found, for JUnit and SARIF files and for a sweep.
   var didExplain: (Explanation) -> Void = { _ in }
 
+  var findLead: (Results) -> Lead? = { _ in nil }
+
+  /// What is shown in place of a cause.
+  struct Lead {
+    var lines: [String]
+    /// That of a smaller run, whose page is then named.
+    var directory: String?
+  }
+
   /// What a run has shown, with its causes as far as they are known.
   struct Explanation {
     /// Nil if the run did not finish, and has only a reason.
@@ -64,7 +73,8 @@ struct RunConclusion {
   private var reproducibility: Reproducibility? { outcome?.reproducibility }
 
   /// Concludes a simulated run, whether it finished or failed.
-  func conclude(_ outcome: SimulationOutcome) {
+  @discardableResult
+  func conclude(_ outcome: SimulationOutcome) -> Explanation {
     conclude(outcome.ending(nodeLogs: try? directory.get().nodeLogs))
   }
 
@@ -105,17 +115,22 @@ struct RunConclusion {
     output.showCauses(found, after: shown, ownNotes: own, searchNotes: searched?.notes ?? [])
     didExplain(found)
     write(found, to: files)
+    let lead: Lead? = found.results.flatMap(findLead)
+    var page: ReportOutcome = files.finish()
+    if case .written = page, let directory = lead?.directory { page = .written("\(directory)/index.html") }
     output.showEnd(
-      of: found, steps: nextSteps + replayInRealTime(after: found) + files.lines,
+      of: found, steps: (lead?.lines ?? []) + nextSteps + replayInRealTime(after: found) + files.lines,
       reproducibility: run.hasNotStarted ? nil : reproducibility,
-      page: files.finish(), notes: lastNotes)
+      page: page, notes: lastNotes)
     return found
   }
 
   /// The command of a run in real time that has failed. A simulation has its own among ``nextSteps``.
   private func replayInRealTime(after found: Explanation) -> [String] {
     let hasFailed: Bool = found.results?.validity == .invalid || run.failure != nil && !run.hasNotStarted
-    return outcome == nil && hasFailed ? [ReplayLabel.replay.line(command.line)] : []
+    guard outcome == nil, hasFailed else { return [] }
+    let canShrink: Bool = request.challenge != nil && found.results?.lacksCause == true
+    return (canShrink ? ["For a smaller run, add --simulate."] : []) + [ReplayLabel.replay.line(command.line)]
   }
 
   private var checkedResults: Results { outcome?.results ?? Results(of: run, checker: checker) }
@@ -146,7 +161,8 @@ struct RunConclusion {
     // A failed start has no line on reproducibility, but a preemption may be its cause.
     let remarks: [String] =
       run.hasNotStarted ? noteOnReproducibility : reproducibility?.notes.map(\.text) ?? []
-    let whole: String = ([reason, recording.storm].compactMap(\.self) + remarks).joined(separator: "\n")
+    let storm: String? = run.failure?.isStorm == true ? nil : recording.storm
+    let whole: String = ([reason, storm].compactMap(\.self) + remarks).joined(separator: "\n")
     let first = Explanation(reason: whole, notes: run.evidence.warnings)
     func explain(with reruns: (any Reruns)?) -> Explanation {
       guard let abort = outcome?.abortSignature, !run.hasNotStarted else { return first }

@@ -26,6 +26,11 @@ extension SimulationSession {
     }
     var conclusion = conclusion(of: outcome, in: directory, observer)
     conclusion.search = search(for: outcome, observer)
+    conclusion.findLead = { (results: Results) -> RunConclusion.Lead? in
+      let lead: RunConclusion.Lead? = self.lead(to: outcome, results)
+      if let directory = lead?.directory { didShrink(directory) }
+      return lead
+    }
     conclusion.exactReplay = replay?.matches(outcome) == true ? replay : nil
     let isLast: Bool = test.selectedSeeds?.dropLast().contains(plan.seed) != true
     conclusion.lastNotes =
@@ -40,7 +45,9 @@ extension SimulationSession {
   }
 
   /// Runs a plan and stores it, without output. `latest` stays as it is. A run that a signal has cut short is not stored.
-  func storeQuietly(_ plan: SimulationPlan, withReruns: Bool) throws -> RunDirectory? {
+  func storeQuietly(_ plan: SimulationPlan, withReruns: Bool) throws
+    -> (outcome: SimulationOutcome, directory: RunDirectory, found: RunConclusion.Explanation)?
+  {
     var settings = RunSettings(trap: runner.trap(of: plan))
     settings.keptData = test.keptData
     let defersSignals: Bool = interruption.begin()
@@ -51,8 +58,7 @@ extension SimulationSession {
       unlinkedIn: request.store, workload: name(of: plan), time: System.wallClockNow)
     var quiet = conclusion(of: outcome, in: .success(directory), LineRecorder())
     if withReruns { quiet.search = search(for: outcome, LineRecorder()) }
-    quiet.conclude(outcome)
-    return directory
+    return (outcome, directory, quiet.conclude(outcome))
   }
 
   /// The name under which a plan's runs are stored.
@@ -119,7 +125,7 @@ extension SimulationSession {
   }
 
   private func search(for outcome: SimulationOutcome, _ observer: any TestObserver) -> RerunSearch? {
-    guard replay == nil, test.hasReruns else { return nil }
+    guard replay == nil, test.hasReruns, outcome.failure?.isStorm != true else { return nil }
     return RerunSearch(outcome: outcome, session: self, observer: observer)
   }
 }

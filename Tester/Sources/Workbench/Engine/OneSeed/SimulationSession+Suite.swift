@@ -53,7 +53,7 @@ extension SimulationSession {
       verdict.validity == .invalid
       ? !Set(verdict.newFailures).isSubset(of: earlier.flatMap(\.failures))
       : verdict.gap?.weight == .undecided && earlier.isEmpty
-    guard isFirst, outcome.failure == nil, outcome.interruption == nil,
+    guard isFirst, outcome.interruption == nil,
       others.count <= SweepEnding.storedRunLimit,
       let directory = try? RunDirectory(
         unlinkedIn: request.store, workload: name(of: outcome.plan), time: System.wallClockNow)

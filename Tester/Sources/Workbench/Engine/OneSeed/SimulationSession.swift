@@ -22,6 +22,8 @@ struct SimulationSession {
   private(set) var unshrunkWarnings: [Diagnostic]?
   /// Called with the causes of each run that is stored.
   var didExplain: ([FailureExplanation]) -> Void = { _ in }
+  /// Called with the directory of a smaller run, whose page stands for the failure.
+  var didShrink: (String) -> Void = { _ in }
   let interruption = SearchInterruption()
 
   /// Whether a signal or `--budget` has ended a search by reruns. No further run may start then.
@@ -75,7 +77,7 @@ struct SimulationSession {
   }
 
   /// Runs a plan whose outcome is shown and stored.
-  private func runForReport(_ plan: SimulationPlan, trap: NodeCalls.Trap?) throws -> SimulationOutcome {
+  func runForReport(_ plan: SimulationPlan, trap: NodeCalls.Trap?) throws -> SimulationOutcome {
     var settings: RunSettings = test.settingsForReport(on: plan.seed, observer)
     settings.trap = trap
     if printsLogAtOnce { settings.log = { [observer] line in observer.print(line) } }
@@ -178,43 +180,5 @@ struct SimulationSession {
       let time = Instant.zero + (line.time - outcome.run.origin)
       observer.report("\(time.seconds)  \(nodes[line.node]) | \(line.text)")
     }
-  }
-
-  /// Returns the smallest run found that fails in the same way.
-  private func shrink(_ outcome: SimulationOutcome) throws -> SimulationOutcome {
-    guard let symptom = outcome.symptom else {
-      observer.report(
-        .note(.nothingToShrink, "--shrink has nothing to shrink, because the run does not fail."))
-      return outcome
-    }
-    let progress = ShrinkProgress(
-      of: outcome, observer, isQuiet: logs.quiet, printsFinds: hasPrograms || !logs.quiet)
-    progress.search = interruption
-    defer { if let signal = progress.end() { interruption.record(signal) } }
-    // Standard output gets only one verdict, that of the smallest run.
-    let abort: String? = outcome.decisiveFailure.map { "\(Anomaly.failureLabel)\($0)\n" }
-    // A sweep has shown the failure.
-    if !request.isJob, !isSweep {
-      observer.print(abort ?? outcome.results.failureEvidence.map { $0.consoleText + "\n" }.joined())
-    }
-    if !logs.quiet { observer.print("shrinking: looking for a smaller run with the same failure") }
-    let trials: FaultTrials = runner.trials(of: outcome)
-    let pool = RerunPool(runner, jobs: 1)
-    trials.execute = { progress.execute($0, in: pool) }
-    let plan = FailureShrinker(outcome, of: runner.target, trials: trials).shrink(didFind: progress.show)
-    let smallest = try runForReport(plan, trap: runner.trap(of: plan))
-    guard smallest.interruption == nil else { return smallest }
-    observer.report("shrunk: the smallest run found with the same failure: \(symptom)")
-    observer.report("  before: \(outcome.size)\n  after:  \(smallest.size)")
-    if let signal = progress.interruption {
-      observer.report(
-        "  Shrinking was interrupted by signal \(signal). This is the smallest run so far.")
-    } else if interruption.isOutOfTime {
-      observer.report("  --budget ran out. This is the smallest run so far.")
-    } else if outcome.plan.options.has(.powerLoss), outcome.plan.losesPower, !plan.losesPower {
-      observer.report("  The run also fails without any power loss.")
-    }
-    observer.report("")
-    return smallest
   }
 }

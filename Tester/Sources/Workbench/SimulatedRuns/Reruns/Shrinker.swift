@@ -12,6 +12,8 @@ import EddyTiming
 package struct Shrinker {
   private let fails: (SimulationPlan) -> Bool
   private var attempts: Int
+  /// The operations that all attempts may still have, roughly.
+  package var operationBudget: Int = .max
   /// Whether Eddy generates any load. A Compose project without test commands has none to shrink.
   package var hasLoad = true
   /// The fault numbers of the run's upgrades and rollbacks.
@@ -28,6 +30,7 @@ package struct Shrinker {
   /// Returns the smallest failing plan found. `plan` must fail.
   package mutating func shrink(_ plan: SimulationPlan) -> SimulationPlan {
     var plan = plan
+    shorten(&plan)
     // The operations of the liveness phase cannot be skipped one by one.
     if plan.options.livenessBound != nil { _ = attempt(&plan) { $0.options.livenessBound = nil } }
     _ = attempt(&plan) { $0.options.keepsFaults = false }
@@ -38,6 +41,16 @@ package struct Shrinker {
       isLighter = shrinkLoad(&plan)
     } while isLighter && attempts > 0
     return plan
+  }
+
+  /// Tries short runs first, because they are cheap and make all later attempts cheap.
+  private mutating func shorten(_ plan: inout SimulationPlan) {
+    guard plan.target.hasWorkload else { return }
+    var tenths: Int = max(1, Int(100 / plan.options.rate))
+    while Duration.milliseconds(200 * tenths) <= plan.options.timeLimit {
+      if attempt(&plan, { $0.options.timeLimit = .milliseconds(100 * tenths) }) { return }
+      tenths *= 3
+    }
   }
 
   /// Shrinks everything but the load until nothing changes: each step may make another part superfluous.
@@ -79,19 +92,24 @@ package struct Shrinker {
       candidate.options.keepsFaults = false
     }
     guard attempts > 0, candidate != plan else { return false }
-    attempts -= 1
+    let paced: Int = Int(min(1e9, candidate.options.timeLimit.milliseconds / 1000 * candidate.options.rate))
+    let limit: Int = candidate.options.operationLimit
+    let operations: Int =
+      min(paced, limit) - candidate.options.skippedOperations.count { $0 < min(paced, limit) }
+    guard operations <= operationBudget else { return false }
+    (attempts, operationBudget) = (attempts - 1, operationBudget - operations)
     guard fails(candidate) else { return false }
     plan = candidate
     return true
   }
 
-  /// Finds the smallest value in `lower...upper` with which the plan fails, by binary search.
+  /// Finds the smallest value in `lower...upper` with which the plan fails. It is usually small.
   private mutating func minimize(
     _ plan: inout SimulationPlan, from lower: Int, to upper: Int, _ set: (inout SimulationPlan, Int) -> Void
   ) {
     var (low, high) = (lower, upper)
     while low < high {
-      let middle = low + (high - low) / 2
+      let middle = min(low + (high - low) / 2, lower + 4 * (low - lower))
       if attempt(&plan, { set(&$0, middle) }) { high = middle } else { low = middle + 1 }
     }
   }
@@ -177,8 +195,8 @@ extension Shrinker {
   private mutating func drawFewer(_ plan: inout SimulationPlan) {
     let left = plan.options.operationLimit - plan.options.skippedOperations.count
     var count = 2
-    while count < left {
-      for step in 1...(4 * Self.seedsTried) {
+    while 2 * count <= left {
+      for step in 1...(2 * Self.seedsTried) {
         let isFound = attempt(&plan) {
           $0.options.seed &+= step
           $0.options.operationLimit = count
