@@ -205,8 +205,9 @@ import Testing
     let page = try require(files.first(where: { $0.name == "index.html" })).text
     let header = try require(page.split(separator: "</header>").first)
     #expect(header.contains("Cause: "))
-    #expect(header.contains("99 other faults"))
-    #expect(header.contains("<rect class=\"fault deciding\""))
+    expectContains(page, "99 other faults")
+    expectContains(page, "<rect class=\"fault deciding\"")
+    expectContains(page, "\"irrelevantFaults\":[")
     expectContains(page, "<div class=\"fault deciding\"")
   }
 }

@@ -13,6 +13,8 @@ static const unsigned char run_script[] = {
 #embed "run/causality.js" suffix(, )
 #embed "run/layout.js" suffix(, )
 #embed "run/filter.js" suffix(, )
+#embed "run/counter.js" suffix(, )
+#embed "run/stories.js" suffix(, )
 #embed "run/palette.js" suffix(, )
 #embed "run/surface.js" suffix(, )
 #embed "run/view.js" suffix(, )
@@ -27,6 +29,8 @@ static const unsigned char run_script[] = {
 #embed "run/dom.js" suffix(, )
 #embed "run/http.js" suffix(, )
 #embed "run/details.js" suffix(, )
+#embed "run/counterchart.js" suffix(, )
+#embed "run/explanation.js" suffix(, )
 #embed "run/operationlist.js" suffix(, )
 #embed "run/statepanel.js" suffix(, )
 #embed "run/raftstates.js" suffix(, )
@@ -39,6 +43,7 @@ static const unsigned char run_script[] = {
 #embed "run/explorer.js" suffix(, )
 #embed "run/log.js" suffix(, )
 #embed "run/figures.js" suffix(, )
+#embed "run/tabs.js" suffix(, )
 #embed "run/main.js" suffix(, )
 #embed "wrapper/close.js"
 };

@@ -10,7 +10,8 @@ EddyAsset eddy_report_css(void) {
 #embed "styles/report.css" suffix(, )
 #embed "styles/walk.css" suffix(, )
 #embed "styles/merged-log.css" suffix(, )
-#embed "styles/timeline.css"
+#embed "styles/timeline.css" suffix(, )
+#embed "styles/screen.css"
   };
   return (EddyAsset){css, sizeof css};
 }

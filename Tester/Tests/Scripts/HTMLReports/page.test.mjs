@@ -24,7 +24,7 @@ for (const workload of WORKLOADS) {
     const run = wrong(workload);
     const page = await open(run);
     assert.equal(await page.value("document.querySelector('.verdict').textContent"), "Invalid");
-    const links = await page.value("Array.from(document.querySelectorAll('.anomaly a'), (link) => link.getAttribute('href'))");
+    const links = await page.value("Array.from(document.querySelectorAll('.first-failure a, .anomaly a'), (link) => link.getAttribute('href'))");
     assert.ok(links.length > 0, "the anomalies have links");
 
     // It opens with what explains the first anomaly, and with nothing else.
@@ -35,10 +35,9 @@ for (const workload of WORKLOADS) {
         focus: view.layout.position[filter.story.focus] >= view.from && view.layout.position[filter.story.focus] <= view.to }; })()`);
     assert.deepEqual(opened.proof, proof.map(() => true));
     assert.ok(opened.focus && opened.shown > 0, `${opened.shown} messages`);
-    assert.match(await page.value(heading), /^Anomaly: /);
     const history = readFileSync(join(run, "history.jsonl"), "utf8").trim().split("\n").map((line) => JSON.parse(line));
     for (const link of [...new Set(links)].filter((each) => !each.startsWith("#story")).slice(0, 8)) {
-      await page.value(`document.querySelector('.anomaly a[href="${link}"]').click()`);
+      await page.value(`document.querySelector(':is(.first-failure, .anomaly) a[href="${link}"]').click()`);
       await page.frame();
       const [, kind, number] = /^#(op|m|fault)-(\d+)$/.exec(link);
       assert.match(await page.value(heading), { op: /^Operation / , m: new RegExp(`^Message ${number}:`), fault: new RegExp(`^Fault ${number}:`) }[kind]);
@@ -56,18 +55,18 @@ for (const workload of WORKLOADS) {
 }
 
 test("an operation that proves an anomaly stands with its result, and each account leads to its story", { skip }, async () => {
-  const page = await open(wrong("g-counter"));
+  const page = await open(wrong("g-counter"), { fragment: "#anomalies" });
   const rows = await page.value("Array.from(document.querySelectorAll('.entries tr'), (row) => row.innerText)");
   assert.match(rows[1], /read\s+ok \d+$/);
   const last = await page.value("document.querySelectorAll('a[href^=\"#story\"]').length - 1");
   await page.value(`document.querySelector('a[href="#story-${last}"]').click()`);
   await page.frame();
   assert.ok(await page.value(`${explorer}.filter.story === ${explorer}.run.stories[${last}]`));
-  const account = await page.value(`document.querySelector('#account-${last}').innerText`);
-  assert.ok((await page.value("document.querySelector('#walk aside').innerText")).includes(account.trim().split("\n")[0]));
+  const account = await page.value(`document.querySelector('#account-${last} p').textContent`);
+  assert.ok((await page.value("document.querySelector('header').textContent")).includes(account));
   // Also a second time.
-  await page.value(`(scrollTo(0, 0), document.querySelector('a[href="#story-${last}"]').click())`);
-  assert.ok(await page.value("scrollY > 0"));
+  await page.value(`(${explorer}.show(null), document.querySelector('a[href="#story-${last}"]').click())`);
+  assert.ok(await page.value(`${explorer}.filter.story === ${explorer}.run.stories[${last}]`));
   // A link to what the story lacks shows the whole run.
   await page.value("location.hash = 'm-30'");
   await page.frame();
@@ -118,7 +117,7 @@ test("the report of the README's broadcast is small, starts with the diagram, an
   const { size } = statSync(join(run, "index.html"));
   assert.ok(size < 1.2 * 2 ** 20, `${size} bytes`);
   const page = await open(run);
-  assert.deepEqual(await page.value("Array.from(document.querySelectorAll('h2'), (each) => each.id).slice(0, 2)"), ["diagram", "values"]);
+  assert.deepEqual(await page.value("Array.from(document.querySelectorAll('nav a'), (each) => each.hash).slice(0, 2)"), ["#diagram", "#values"]);
   assert.match(await page.value("document.querySelector('#values ~ .note').textContent"), /time until stable/);
   const sent = new Map(linesOf(run, "messages.jsonl").map(({ id, message }) => [id, JSON.stringify(message.body)]));
   const bodies = await page.value(`Array.from(${explorer}.run.number, (id, index) => [id, ${explorer}.run.bodyOf(index)]).filter(([, body]) => body)`);
@@ -130,7 +129,7 @@ test("the report of the README's broadcast is small, starts with the diagram, an
 test("the diagram of the README's broadcast opens on one value that reaches all nodes", { skip }, async () => {
   const run = simulate("broadcast", "--node-count", "25", "--rate", "100", "--latency", "100", "--time-limit", "20");
   const page = await open(run);
-  const heading = await page.value("document.querySelector('.details').textContent");
+  const heading = await page.value("document.querySelector('.story').textContent");
   assert.match(heading, /^How value \d+ reached all nodes/);
   const value = Number(/\d+/.exec(heading)[0]);
   const ids = await page.value(`${explorer}.diagram.arrows.map(({ message }) => ${explorer}.run.number[message])`);
@@ -156,7 +155,7 @@ test("write skew is not explained by later copies of a value", { skip }, async (
     "--node-count", "3", "--concurrency", "2", "--rate", "5", "--time-limit", "4", "--latency", "100", "--receivers", "independent",
     "--key-count", "2", "--max-txn-length", "2", "--seed", "24");
   const page = await open(run);
-  const account = await page.value("document.querySelector('.details').textContent");
+  const account = await page.value("document.querySelector('header').textContent");
   assert.match(account, /G2-item/);
   assert.doesNotMatch(account, /last steps/);
   await page.close();
@@ -278,9 +277,13 @@ for (const [name, options] of Object.entries({
   light: {}, dark: { dark: true }, phone: { width: 360, height: 740 }, "4K": { width: 3840, height: 2160 } })) {
   test(`everybody can use it: ${name}`, { skip }, async () => {
     const page = await open(wrong("broadcast", "--nemesis", "partition", "--nemesis-interval", "2"), { ...options, fragment: "#m-30" });
-    assert.deepEqual(await nameProblems(page), []);
-    assert.deepEqual(await contrastProblems(page), []);
-    assert.ok(await page.value("document.documentElement.scrollWidth <= innerWidth"), "nothing is wider than the window");
+    for (const tab of await page.value("Array.from(document.querySelectorAll('nav a'), (link) => link.hash).reverse()")) {
+      await page.value(`location.hash = "${tab}"`);
+      await page.frame();
+      assert.deepEqual(await nameProblems(page), [], tab);
+      assert.deepEqual(await contrastProblems(page), [], tab);
+      assert.ok(await page.value("document.documentElement.scrollWidth <= innerWidth"), `${tab} is no wider than the window`);
+    }
     await page.close(name);
   });
 }

@@ -19,13 +19,12 @@ const momentOf = (run) => JSON.parse(textOf(run, "results.json")).raft.anomalies
 const rows = (page, selector) => page.value(`[...document.querySelectorAll("${selector} .member")]
   .map((row) => [...row.children].map((part) => part.textContent + [...part.classList]))`);
 
-test("the first screen, the panel and the static diagram show the same logs at the broken rule", { skip }, async () => {
+test("the panel on the first screen and the static diagram show the same logs at the broken rule", { skip }, async () => {
   const page = await open(failing());
-  assert.ok(await page.value("document.querySelector('header .raft-logs').getBoundingClientRect().bottom < 600"));
+  assert.ok(await page.value("document.querySelector('.raft-panel .raft-logs').getBoundingClientRect().bottom < 600"));
   assert.equal(await page.value(`${explorer}.instant`), Math.floor(momentOf(failing()).time / 1000));
-  const first = await rows(page, "header");
+  const first = await rows(page, ".raft-panel");
   assert.ok(first.flat().includes("…"));
-  assert.deepEqual(await rows(page, ".raft-panel"), first);
   assert.deepEqual(await rows(page, ".lamport"), first);
   assert.match(await page.value(`${explorer}.svg()`), />failure at [^]*>leader, term \d+</);
   assert.deepEqual(await nameProblems(page), []);

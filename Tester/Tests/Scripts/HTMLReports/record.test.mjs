@@ -50,7 +50,7 @@ test("the page opens at a failed assertion, and its table leads to the details",
   assert.equal(await page.value(`${explorer}.diagram.signs.filter(({ isFailed }) => isFailed).length`), 1);
   await page.value("document.querySelector('[aria-labelledby=assertions] a').click()");
   await page.frame();
-  assert.match(await page.value("document.querySelector('.details').textContent"), /^false: few requests.*a node\.py:7\n\{"count": ?4\}/);
+  assert.match(await page.value("document.querySelector('.details').textContent"), /^×false: few requests.*a node\.py:7\n\{"count": ?4\}/);
   await page.close("record");
 });
 

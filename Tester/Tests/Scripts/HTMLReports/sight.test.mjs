@@ -44,7 +44,7 @@ const isInSight = (selector) => `(() => { const element = document.querySelector
   return box?.width > 0 && box.left >= Math.max(0, frame.left) && box.right <= Math.min(innerWidth, frame.right) + 1; })()`;
 
 test("a figure that is wider than the page opens at its red bar", { skip }, async () => {
-  const page = await open(busyRegister(), PHONE);
+  const page = await open(busyRegister(), { ...PHONE, fragment: "#anomalies" });
   assert.ok(await page.value(isInSight(".anomaly rect.wrong")));
   await page.close();
 });
@@ -58,7 +58,7 @@ test("on paper the figure and the diagram of the proof are whole", { skip }, asy
 });
 
 test("Escape selects nothing, and leaves the page where it is", { skip }, async () => {
-  const page = await open(wrong("broadcast"), { fragment: "#m-30" });
+  const page = await open(wrong("broadcast"), { ...PHONE, fragment: "#m-30" });
   const place = await page.value("scrollY");
   await page.press("Escape");
   assert.deepEqual(await page.value(`[${explorer}.selection, location.hash, scrollY > 0 && scrollY]`), [null, "", place]);

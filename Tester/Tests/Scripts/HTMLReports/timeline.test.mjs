@@ -1,4 +1,4 @@
-// The first screen of a failing run's page, and its merged log, in a browser.
+// The timeline of a failing run's page, and its merged log, in a browser.
 
 import assert from "node:assert/strict";
 import { join } from "node:path";
@@ -12,8 +12,8 @@ const failing = () => simulate("echo", "--bin", join(root, "Tester/Tests/Command
 
 const texts = (page, selector) => page.value(`[...document.querySelectorAll("${selector}")].map((each) => each.textContent)`);
 
-test("the first screen has the failure, and a track for each fault and node", { skip }, async () => {
-  const page = await open(failing());
+test("the header has the failure, and the timeline a track for each fault and node", { skip }, async () => {
+  const page = await open(failing(), { fragment: "#timeline" });
   assert.match((await texts(page, ".first-failure"))[0], /Assertion "few requests" was false/);
   assert.deepEqual(await texts(page, ".track > span"), ["", "failure", "fault 0: pause n0", "fault 1: partition n0 | n1", "n0", "n1"]);
   assert.ok(await page.value("document.querySelector('.timeline').getBoundingClientRect().bottom < 720"));

@@ -68,45 +68,20 @@ function stepsOf(body) {
   }
 }
 
-// The account of a story's anomaly, as it stands above the diagram; null if there is none.
-function accountOf(run, story) {
-  return document.getElementById(`account-${run.stories.indexOf(story)}`);
-}
-
-// The numbers of the faults that an account names.
-function faultsNamedIn(account) {
-  const links = Array.from(account?.querySelectorAll('a[href^="#fault-"]') ?? []);
-  return new Set(links.map((link) => Number(link.hash.slice("#fault-".length))));
-}
-
 class Details {
   constructor(run, explorer) {
     Object.assign(this, { run, explorer });
-    this.element = element("div", { class: "details" });
+    this.element = element("aside", { class: "details", "aria-label": "Selection", tabindex: "0", hidden: true });
   }
 
   update(selection, cursor) {
-    const content = selection === null ? [...this.#account(), this.#hint()] : [...this.#about(selection), this.#steps(cursor), ...this.#whatIf(selection)];
-    this.element.replaceChildren(...content);
-  }
-
-  // The account of the anomaly whose story is shown, with its links, as it stands above.
-  #account() {
-    const { story } = this.explorer.filter;
-    if (story?.isRoute) {
-      return [element("h3", {}, visible(`How value ${story.value} reached all nodes`)),
-        element("p", {}, "Time runs downward. Each arrow to a node is the first message that brought it this value.")];
-    }
-    const account = accountOf(this.run, story);
-    if (account === null) return [];
-    const text = element("div", { class: "account" });
-    text.append(...account.cloneNode(true).childNodes);
-    return [element("h3", {}, story.name === "likely cause" ? "Where it went wrong" : `Anomaly: ${story.name}`), text];
-  }
-
-  #hint() {
-    return element("p", { class: "note" },
-      `Select a message or ${this.run.signs.length > 0 ? "a mark" : "an operation"} to see its contents, its causes and its effects.`);
+    this.element.hidden = selection === null;
+    if (selection === null) return this.element.replaceChildren();
+    const close = button("×", () => {
+      this.explorer.select(null);
+      this.explorer.canvas.focus({ preventScroll: true });
+    }, { class: "close", "aria-label": "Clear the selection" });
+    return this.element.replaceChildren(close, ...this.#about(selection), this.#steps(cursor), ...this.#whatIf(selection));
   }
 
   #about(selection) {

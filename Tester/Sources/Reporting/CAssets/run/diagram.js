@@ -63,12 +63,12 @@ class Diagram {
 
   #drawFaults() {
     const { run, view, palette } = this;
-    for (const [index, fault] of run.faults.entries()) {
+    for (const fault of this.scene.filter.faults) {
       const { from, to } = view.layout.stretchOf(fault) ?? {};
       if (from === undefined || to < view.from || from > view.to) continue;
       this.#bar(from, to, null, { fill: palette.fault, opacity: 0.07 });
       // A fault that the account names, or that is selected, stands out.
-      if (this.scene.named.has(fault.number) || this.#isSelected("fault", index)) {
+      if (this.scene.named.has(fault.number) || this.#isSelected("fault", run.faults.indexOf(fault))) {
         this.#bar(from, to, null, { stroke: palette.fault, width: 3 });
       }
       for (const mark of fault.marks) {

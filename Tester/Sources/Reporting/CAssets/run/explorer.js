@@ -9,14 +9,16 @@ const LABEL_ROOM = 22;
 const MOVING_INTERVAL = 60;
 
 class Explorer {
-  constructor(run, root) {
-    Object.assign(this, { run, root, selection: null, related: null, cursor: -1, instant: run.end, isFramePending: false });
+  // `log` is the `MergedLog`, or null.
+  constructor(run, root, log, tabs) {
+    Object.assign(this, { run, root, log, tabs, selection: null, related: null, cursor: -1, instant: run.end, isFramePending: false });
     this.filter = new Filter(run, run.stories[0] ?? null);
     this.view = new View(new Layout(run, true, this.filter));
     this.palette = new Palette(run, root);
     this.fonts = getComputedStyle(root).fontFamily;
     this.diagram = new Diagram(run, this.palette);
     this.details = new Details(run, this);
+    this.explanation = new Explanation(this);
     this.operationList = new OperationList(run, this);
     this.statePanel = new StatePanel(run, new States(run));
     this.diskStrip = run.disks.length > 0 ? new DiskStrip(run, this.palette) : null;
@@ -45,7 +47,7 @@ class Explorer {
       class: "diagram-canvas", tabindex: "0", role: "application", "aria-label": this.#label(), "aria-describedby": "walk-keys" });
     this.overviewCanvas = element("canvas", { class: "overview-canvas", role: "img", "aria-label": "The whole run: messages over time, faults, latencies" });
     this.slider = element("input", {
-      type: "range", min: Math.floor(run.start / 1000), max: Math.ceil(run.end / 1000), step: "1", "aria-label": "Time",
+      type: "range", class: "scrub", min: Math.floor(run.start / 1000), max: Math.ceil(run.end / 1000), step: "1", "aria-label": "Time",
       input: () => this.lookAt(Number(this.slider.value) * 1000) });
     this.toolbar = buildToolbar(this);
     this.status = element("p", { class: "status", role: "status" });
@@ -61,18 +63,12 @@ class Explorer {
     this.lanesBar = element("div", { class: "lanes" }, this.lanesBefore, this.lanesNote, this.lanesAfter);
     this.root.replaceChildren(
       ...(run.excerpt ? [element("p", { class: "note" }, this.#excerptNote())] : []),
-      this.toolbar, this.overviewCanvas, ...(this.diskStrip ? [this.diskStrip.element] : []),
-      ...(run.signs.length > 0 ? [this.legend = recordLegend(run, this.palette)] : []),
-      element("label", { class: "scrub" }, "Time ", this.slider),
+      this.toolbar, this.overviewCanvas, ...(this.diskStrip ? [this.diskStrip.element] : []), this.slider,
       ...(this.raftPanel ? [this.raftPanel.element] : []),
-      element("p", { class: "shown" }, this.shownNote, this.wholeButton), this.lanesBar,
-      element("div", { class: "split" }, element("div", { class: "frame" }, this.canvas),
-        element("aside", { "aria-label": "Selection" }, this.details.element, this.operationList.element)),
-      this.status, this.statePanel.element, buildKeys(run));
-    // The diagram of a finding or a route belongs on the first screen, so the controls follow it.
-    if (document.getElementById("finding") || run.stories[0]?.isRoute) {
-      this.root.prepend(this.lanesBar, this.canvas.closest(".split"), this.shownNote.parentNode);
-    }
+      element("div", { class: "frame" }, this.canvas),
+      element("div", { class: "toolbar shown" }, this.lanesBar, this.shownNote, this.wholeButton,
+        run.signs.length > 0 && (this.legend = recordLegend(run, this.palette))),
+      this.status, this.details.element, element("div", { class: "dock" }, this.statePanel.element, this.log?.element ?? null));
     this.root.hidden = false;
   }
 
@@ -94,6 +90,7 @@ class Explorer {
     const { run, view } = this;
     Object.assign(this, { filter: new Filter(run, story, hasSetup, hasHeartbeats), selection: null, related: null, cursor: -1 });
     this.named = faultsNamedIn(accountOf(run, story));
+    this.explanation.show(story);
     const toolbar = buildToolbar(this);
     this.toolbar.replaceWith(toolbar);
     this.toolbar = toolbar;
@@ -121,11 +118,9 @@ class Explorer {
     const margin = Math.max(1, (LABEL_ROOM * (end - start)) / (view.length - 2 * LABEL_ROOM));
     // Servers talk to each other before operations begin.
     const begin = (run.operations.length > 0 && !hasSetup) || (run.signs.length > 0 && run.end > 0) ? Math.max(start, view.layout.startOf(0)) : start;
-    if (story?.isRoute && !view.isAcross) {
-      // A route ends on the first screen, unless that leaves it less than half of the diagram.
-      const below = Math.max(0, this.canvas.getBoundingClientRect().bottom + scrollY - innerHeight);
-      view.show(start - margin, start - margin + (end - start + 2 * margin) / Math.max(0.5, 1 - (below + 2 * LABEL_ROOM) / view.length));
-    } else if (story !== null || end - start + 2 <= readable) view.show(start - margin, Math.max(end + margin, start + view.length / WIDE_STEP));
+    // Of the messages that lead up to a broken rule of Raft, the last ones matter most.
+    if (story?.moment && end - start > readable) view.show(end + 2 - readable, end + 2);
+    else if (story !== null || end - start + 2 <= readable) view.show(start - margin, Math.max(end + margin, start + view.length / WIDE_STEP));
     else if (run.abort) view.show(end + 3 - readable, end + 3);
     else view.show(begin, begin + readable);
     view.shift = 0;
@@ -144,6 +139,7 @@ class Explorer {
     const subject = filter.story?.isRoute ? "one value" : "the explanation";
     setText(this.shownNote, `${filter.summary}${filter.story === null ? "." : `, filtered to ${subject}.`}`);
     this.wholeButton.hidden = filter.story === null;
+    this.log?.filter(filter.story?.irrelevantFaults ?? []);
     this.schedule();
   }
 
@@ -234,7 +230,8 @@ class Explorer {
     const selection = selectionOfFragment(this.run, fragment);
     if (selection === undefined || (!isAgain && fragment === fragmentOf(this.run, this.selection))) return undefined;
     if (selection.kind === "fault") {
-      if (this.view.layout.stretchOf(this.run.faults[selection.index]) === undefined) this.show(null);
+      const fault = this.run.faults[selection.index];
+      if (!this.filter.faults.includes(fault) || this.view.layout.stretchOf(fault) === undefined) this.show(null);
       this.select(selection);
       this.lookAt(this.instant);
     } else {
@@ -245,7 +242,8 @@ class Explorer {
   }
 
   #comeIntoView() {
-    this.root.scrollIntoView({ block: "start" });
+    this.tabs.open(this.root);
+    this.canvas.scrollIntoView({ block: "nearest" });
     this.canvas.focus({ preventScroll: true });
   }
 
@@ -274,8 +272,10 @@ class Explorer {
   }
 
   resize() {
-    // On paper a picture takes the place of the diagram.
+    this.explanation.draw();
+    // Another tab is open, or on paper a picture takes the place of the diagram.
     if (this.canvas.clientWidth === 0 && this.view.width > 0) return;
+    this.log?.reveal();
     this.overview.resize();
     this.diskStrip?.draw(this.overview, this.fonts);
     this.#reshape(() => Object.assign(this.view, { width: this.canvas.clientWidth || 600, height: this.canvas.clientHeight || 400 }));
@@ -309,7 +309,7 @@ class Explorer {
   #updatePanels() {
     this.#updateInstant();
     this.details.update(this.selection, this.cursor);
-    if (this.selection === null) this.#announce("Nothing is selected.");
+    if (this.selection === null) this.#announce(`Select a message or ${this.run.signs.length > 0 ? "a mark" : "an operation"} to see its contents, causes and effects.`);
     if (this.cursor >= 0) this.#announce(`${describeEvent(this.run, this.cursor)}, at ${seconds(this.run.time[this.cursor])}`);
   }
 
@@ -333,7 +333,7 @@ class Explorer {
     const { view } = this;
     this.#noteMovement();
     this.diagram.draw(this.surface, view, this.scene);
-    this.overview.draw(this.overviewSurface, view.layout.timeAt(view.from), view.layout.timeAt(view.to), this.instant);
+    this.overview.draw(this.overviewSurface, view.layout.timeAt(view.from), view.layout.timeAt(view.to), this.instant, this.filter.faults);
     const note = this.diagram.stride > 1 ? `Showing 1 in ${this.diagram.stride} messages. Zoom in to see all.` : "";
     setText(this.drawnNote, note);
     this.#noteLanes();

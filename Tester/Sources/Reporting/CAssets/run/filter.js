@@ -16,6 +16,7 @@ class Filter {
     const { run, story } = this;
     const showsNode = (lane) => (run.lanes[lane].node < 0 || this.nodes.has(run.lanes[lane].node)) &&
       (this.hasSetup || story !== null || run.lanes[lane].role !== "setup");
+    this.faults = run.faults.filter(({ number }) => !story?.irrelevantFaults?.includes(number));
     const matches = this.#matcher();
     const bodies = this.value === "" ? null : run.bodies.map(matches);
     // A search finds idle heartbeats too.
@@ -50,7 +51,8 @@ class Filter {
     const count = (flags) => flags.filter(Boolean).length;
     const signs = count(run.signs.map((mark) => this.mark[mark]));
     const parts = [[this.shown, run.totalMessages, "message"], [count(this.operation), run.totalOperations, "operation"],
-      [signs, run.totalSigns, "mark"], [count(this.mark) - signs, run.totalMarks, "log line"]].filter(([, all], index) => all > 0 || index === 0).map((part) => share(...part));
+      [signs, run.totalSigns, "mark"], [count(this.mark) - signs, run.totalMarks, "log line"],
+      [this.faults.length, this.faults.length < run.faults.length ? run.faults.length : 0, "fault"]].filter(([, all], index) => all > 0 || index === 0).map((part) => share(...part));
     const isPartial = this.value !== "" && (run.body.includes(0) || run.bodies.some((body) => body.endsWith("…")));
     const advice = isPartial ? " (some message bodies are cut or missing here, so also search messages.jsonl)" : "";
     return `${[parts.slice(0, -1).join(", "), parts.at(-1)].filter(Boolean).join(" and ")} shown${advice}`;

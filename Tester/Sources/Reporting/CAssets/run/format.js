@@ -70,9 +70,9 @@ function stepOf(step) {
 }
 
 // The label of an arrow: "broadcast 29", not only "broadcast".
-function labelOf(run, message, about = undefined) {
+function labelOf(run, message, about = undefined, limit = 28) {
   const value = valueOf(run.bodyOf(message), about);
-  return visible(shortened(`${run.types[run.type[message]]}${value === "" ? "" : ` ${value}`}`, 28));
+  return visible(shortened(`${run.types[run.type[message]]}${value === "" ? "" : ` ${value}`}`, limit));
 }
 
 // An operation with its argument and result: "read 3 → 7". Of a transaction the steps say all: "append 3 12, r 3 [10,11]".

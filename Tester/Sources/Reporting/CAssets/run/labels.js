@@ -14,6 +14,7 @@ class Labels {
     const crosses = arrows.filter(({ isDrop }) => isDrop && hasFewArrows).map(({ x2, y2 }) => ({ x: x2 - 7, y: y2 - 5, width: 14, height: 10 }));
     Object.assign(this, { surface, view, scene, arrows, boxes, taken: crosses });
     this.#labelProof();
+    if (hasFewArrows) this.#labelLosses();
     this.#labelLanes(laneLabels);
     this.#labelSigns(signs.length <= LABELLED_MESSAGES ? signs : signs.filter(({ isFailed }) => isFailed).slice(0, LABELLED_MESSAGES));
     if (hasFewBoxes) this.#nameNewClients();
@@ -37,6 +38,19 @@ class Labels {
       box.isNamed = true;
       this.surface.text(place.x, place.y, text, {
         size: 10, bold: true, align: place.align, fill: blame === undefined ? palette.ink : palette.fail, halo: palette.paper });
+    }
+  }
+
+  // The arrow of a lost message ends before its destination, so the cross names it.
+  #labelLosses() {
+    const { run, palette } = this;
+    for (const { message, x1, x2, y2 } of this.arrows.filter(({ isDrop, opacity }) => isDrop && opacity === 1)) {
+      const text = visible(`to ${shortened(run.laneName(run.to[message]), 12)}`);
+      const width = LETTER * text.length;
+      const [ahead, behind] = x2 >= x1 ? [x2 + 8, x2 - 8 - width] : [x2 - 8 - width, x2 + 8];
+      const place = [[ahead, y2], [x2 - width / 2, y2 + 11], [x2 - width / 2, y2 - 11], [behind, y2 + 6]]
+        .find(([left, middle]) => this.#reserve(left, middle - 5.5, width, 11));
+      if (place) this.surface.text(...place, text, { size: 10, bold: true, fill: palette.fail, halo: palette.paper });
     }
   }
 
@@ -128,9 +142,10 @@ class Labels {
 
   // A message's label, which is made once: while the view moves, labels are the same.
   #labelOf(message) {
-    const { value } = this.scene.filter.story ?? {};
-    if (this.texts.about !== value) this.texts = Object.assign(new Map(), { about: value });
-    if (!this.texts.has(message)) this.texts.set(message, labelOf(this.run, message, value));
+    const { story } = this.scene.filter;
+    if (this.texts.story !== story) this.texts = Object.assign(new Map(), { story });
+    // In a widened story, the contents of the messages are the explanation.
+    if (!this.texts.has(message)) this.texts.set(message, labelOf(this.run, message, story?.value, story?.isWide ? 64 : undefined));
     return this.texts.get(message);
   }
 

@@ -19,9 +19,9 @@ function stepsBetween(run, before, event) {
 const FAULT_STEPS = 1.5, MOST_SPREAD_FAULTS = 8;
 
 // The times at which a story makes room for faults, in order.
-function faultEdges(run, filter) {
-  if (filter.story === null || run.faults.length > MOST_SPREAD_FAULTS) return [];
-  return [...new Set(run.faults.flatMap(({ start, end }) => [start, end]))].filter(Number.isFinite).sort((a, b) => a - b);
+function faultEdges({ story, faults }) {
+  if (story === null || faults.length > MOST_SPREAD_FAULTS) return [];
+  return [...new Set(faults.flatMap(({ start, end }) => [start, end]))].filter(Number.isFinite).sort((a, b) => a - b);
 }
 
 // The times at which the diagram makes room for Raft states, because a node can change its role without a message.
@@ -53,7 +53,9 @@ class Layout {
     const last = new Float64Array(filter.columns.length).fill(-Infinity);
     const before = new Int32Array(filter.columns.length).fill(-1);
     let [row, furthest, time, count] = [0, 0, NaN, 0];
-    const edges = compact ? [...new Set([...faultEdges(run, filter), ...this.raftEdges])].sort((a, b) => a - b) : [];
+    // A widened story needs its room for labels.
+    const longestGap = filter.story?.isWide ? 1 : Infinity;
+    const edges = compact ? [...new Set([...faultEdges(filter), ...this.raftEdges])].sort((a, b) => a - b) : [];
     for (let event = 0; event < run.eventCount; event += 1) {
       position[event] = furthest;
       if (!filter.showsEvent(event)) continue;
@@ -65,7 +67,7 @@ class Layout {
         count += 1;
       }
       if (run.time[event] !== time) {
-        row = compact ? furthest + (count > 0 ? compactGap(run.time[event] - time) : 0)
+        row = compact ? furthest + (count > 0 ? Math.min(longestGap, compactGap(run.time[event] - time)) : 0)
           : Math.max(count > 0 ? furthest : -Infinity, run.time[event] / 1000);
         time = run.time[event];
       }

@@ -68,9 +68,9 @@ class Margins {
 
   // Writes each fault's label where it begins or at the edge of the view, or else at the next free place.
   #labelFaults() {
-    const { run, view, palette, surface } = this;
+    const { view, palette, surface } = this;
     const style = { size: 10, bold: true, fill: palette.faultText, halo: palette.paper };
-    for (const fault of run.faults) {
+    for (const fault of this.scene.filter.faults) {
       const stretch = view.layout.stretchOf(fault);
       if (stretch === undefined || stretch.to < view.from || stretch.from > view.to) continue;
       const [x, y] = view.point(Math.max(stretch.from, view.from), 0);

@@ -9,9 +9,8 @@ class OperationList {
     this.input = element("input", { type: "search", id: "walk-operation", input: () => this.update() });
     this.count = element("p", { class: "note", role: "status" });
     this.list = element("ol", { class: "operations" });
-    this.element = element("section", { class: "finder", "aria-label": "Operations" },
+    this.element = element("div", { class: "finder" },
       element("label", {}, "Find operations ", this.input), this.count, this.list);
-    this.element.hidden = run.operations.length === 0;
     this.update();
   }
 

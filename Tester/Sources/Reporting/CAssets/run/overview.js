@@ -3,7 +3,7 @@
 
 class Overview {
   constructor(run, canvas, palette) {
-    Object.assign(this, { run, canvas, palette, height: 64, width: 600, background: null });
+    Object.assign(this, { run, canvas, palette, height: 40, width: 600, background: null });
     this.#count();
     this.resize();
   }
@@ -48,9 +48,10 @@ class Overview {
   }
 
   // Draws the frame over what does not change, which is kept as a picture.
-  draw(surface, from, to, instant) {
+  draw(surface, from, to, instant, faults) {
     const { palette, height, width } = this;
-    if (this.background === null) {
+    if (this.background === null || faults !== this.faults) {
+      this.faults = faults;
       this.#drawRun(surface);
       this.background = surface.copy();
     } else surface.paste(this.background);
@@ -77,7 +78,7 @@ class Overview {
   #drawRun(surface) {
     const { run, palette, height, width } = this;
     surface.begin(width, height, palette.panel);
-    for (const fault of run.faults) {
+    for (const fault of this.faults) {
       const [start, end] = [this.x(fault.start), this.x(fault.end ?? run.end)];
       surface.rectangle(start, 0, Math.max(1, end - start), height, { fill: palette.fault, opacity: 0.18 });
     }

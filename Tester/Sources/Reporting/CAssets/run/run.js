@@ -51,7 +51,8 @@ class Run {
   // A story is the proof of an example of an anomaly. `entry` is the wrong answer, `answer` the index of its operation, and
   // `focus` the event at which that ends. `value` is what the story is about, if it is about a value. A story of a failed
   // assertion, command or service has no operations; `failure` is its mark. A story of a broken Raft rule has a `moment`.
-  // A story with `isRoute` proves nothing: it follows `value` to all nodes. The diagram opens at `time`.
+  // A story with `isRoute` proves nothing: it follows `value` to all nodes. The diagram opens at `time`,
+  // without the faults whose numbers are in `irrelevantFaults`.
   #readStory({ proof, operations, messages, marks, ...rest }) {
     const indices = (entries, indexOf) => new Set(entries.map((entry) => indexOf.get(entry)).filter((index) => index !== undefined));
     const answer = this.operationOfEntry.get(proof[0]);

@@ -1,23 +1,16 @@
-// The states of all nodes at one instant, side by side. For programs that offer no state: their last log lines.
+// The states of all nodes at one instant, side by side.
 
 class StatePanel {
   constructor(run, states) {
     Object.assign(this, { run, states });
     this.title = element("h3", {}, "Node state");
     this.table = element("table", { class: "states" });
-    // A program without states and without log lines has nothing to show.
-    const hidden = states.isEmpty && run.marks.length === run.signs.length;
-    this.element = element("div", { class: "state", hidden }, this.title, element("div", { class: "scroll", tabindex: "0" }, this.table));
+    this.element = element("div", { class: "state", tabindex: "0", hidden: states.isEmpty }, this.title, this.table);
   }
 
   update(instant) {
     if (this.element.hidden) return;
     const time = seconds(instant);
-    if (this.states.isEmpty) {
-      this.title.textContent = `Latest log lines at ${time}`;
-      this.#fill([this.run.nodeNoun, "log"], this.run.nodes.map((name, node) => [name, this.#lastLines(node, instant)]));
-      return;
-    }
     const recorded = this.states.recordedAt(instant);
     this.title.textContent = `Node state at ${time}${recorded < instant ? `, as recorded at ${seconds(recorded)}` : ""}`;
     const all = this.run.nodes.map((_, node) => this.states.at(node, instant));
@@ -40,15 +33,5 @@ class StatePanel {
       if (!state.changed.has(key)) return element("div", {}, text);
       return element("div", { class: "changed" }, text, " ", element("b", {}, `← ${visible(changeOf(state.before[key], value))}`));
     });
-  }
-
-  #lastLines(node, instant) {
-    const { run } = this;
-    const lines = [];
-    for (let event = run.eventsUntil(instant) - 1; event >= 0 && lines.length < 3; event -= 1) {
-      const mark = run.kind[event] === LOG ? run.marks[run.subject[event]] : undefined;
-      if (mark?.lane === node && !mark.sign) lines.unshift(mark.text);
-    }
-    return lines.length > 0 ? lines.map((line) => element("div", {}, visible(line))) : [element("span", { class: "note" }, "no log line yet")];
   }
 }

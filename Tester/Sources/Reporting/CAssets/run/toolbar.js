@@ -1,4 +1,4 @@
-// The controls above the diagram, and the list of keys below it.
+// The controls above the diagram. Those that are rarely needed are in menus.
 
 function buildToolbar(explorer) {
   const { run, filter, palette } = explorer;
@@ -31,25 +31,38 @@ function buildToolbar(explorer) {
       }, { "aria-label": "Show the whole run" })),
     run.stories.length > 0 && element("label", {}, "Show ", part),
     element("label", {}, "Filter by value ", value),
-    element("details", { class: "menu" }, element("summary", {}, run.nodeNoun === "service" ? "Services" : "Nodes"),
-      element("div", {}, ...run.nodes.map((name, index) => checkbox(name, true, choose(filter.nodes, index))))),
-    element("details", { class: "menu" }, element("summary", {}, "Message types"),
-      element("div", {}, ...run.types.map((name, index) => checkbox(name, filter.types.has(index), choose(filter.types, index), palette.ofType(index))))),
-    checkbox("Only lost messages", false, changed((isOn) => { filter.onlyLost = isOn; })),
-    checkbox("Only causes and effects", false, changed((isOn) => { filter.onlyRelated = isOn; })),
-    run.operations.length > 0 && run.lanes.some((lane) => lane.role === "setup") &&
-      checkbox("Setup", filter.hasSetup, changed((isOn) => { filter.hasSetup = isOn; })),
-    filter.story === null && run.marks.some((mark) => mark.isChatter) &&
-      checkbox("All log lines", filter.hasChatter, changed((isOn) => { filter.hasChatter = isOn; })),
-    filter.story === null && run.raft !== undefined &&
-      checkbox(`Idle heartbeats (${run.raft.isHeartbeat.filter(Boolean).length.toLocaleString("en-US")})`, filter.hasHeartbeats,
-        changed((isOn) => { filter.hasHeartbeats = isOn; })),
-    checkbox("Compress idle time", explorer.view.layout.compact, (isOn) => explorer.setCompact(isOn)),
-    checkbox("Horizontal time axis", explorer.view.isAcross, (isOn) => explorer.setAcross(isOn)),
-    element("div", {}, button("SVG", () => explorer.saveSVG(), { "aria-label": "Save the view as SVG" }),
-      button("Mermaid", () => explorer.saveMermaid(), { "aria-label": "Save the view as a Mermaid sequence diagram" })),
-    explorer.drawnNote);
+    run.operations.length > 0 && menu("Operations", explorer.operationList.element),
+    menu("Settings",
+      checkbox("Only lost messages", false, changed((isOn) => { filter.onlyLost = isOn; })),
+      checkbox("Only causes and effects", false, changed((isOn) => { filter.onlyRelated = isOn; })),
+      run.operations.length > 0 && run.lanes.some((lane) => lane.role === "setup") &&
+        checkbox("Setup", filter.hasSetup, changed((isOn) => { filter.hasSetup = isOn; })),
+      filter.story === null && run.marks.some((mark) => mark.isChatter) &&
+        checkbox("All log lines", filter.hasChatter, changed((isOn) => { filter.hasChatter = isOn; })),
+      filter.story === null && run.raft !== undefined &&
+        checkbox(`Idle heartbeats (${run.raft.isHeartbeat.filter(Boolean).length.toLocaleString("en-US")})`, filter.hasHeartbeats,
+          changed((isOn) => { filter.hasHeartbeats = isOn; })),
+      checkbox("Compress idle time", explorer.view.layout.compact, (isOn) => explorer.setCompact(isOn)),
+      checkbox("Horizontal time axis", explorer.view.isAcross, (isOn) => explorer.setAcross(isOn)),
+      element("div", {}, button("SVG", () => explorer.saveSVG(), { "aria-label": "Save the view as SVG" }),
+        button("Mermaid", () => explorer.saveMermaid(), { "aria-label": "Save the view as a Mermaid sequence diagram" })),
+      group(run.nodeNoun === "service" ? "Services" : "Nodes", run.nodes.map((name, index) => checkbox(name, true, choose(filter.nodes, index)))),
+      group("Message types", run.types.map((name, index) => checkbox(name, filter.types.has(index), choose(filter.types, index), palette.ofType(index))))),
+    menu("Keys", buildKeys(run)), explorer.drawnNote);
 }
+
+// Only one menu is open at a time, and Escape closes it.
+function menu(name, ...content) {
+  const keydown = ({ key }) => {
+    if (key !== "Escape") return;
+    made.open = false;
+    made.firstChild.focus();
+  };
+  const made = element("details", { class: "menu", name: "menu", keydown }, element("summary", {}, name), element("div", {}, ...content));
+  return made;
+}
+
+const group = (name, choices) => element("fieldset", {}, element("legend", {}, name), ...choices);
 
 function nameOfStory({ name, entry, value, failure, moment, time }) {
   if (failure !== undefined || moment !== undefined) return visible(`${shortened(name, 40)} at ${seconds(time)}`);
@@ -66,6 +79,6 @@ const RAFT_KEYS = [["n, p", "next, previous Raft state change"], ["N, P", "next,
 
 function buildKeys(run) {
   const keys = run.raft ? [...RAFT_KEYS, ...KEYS] : KEYS;
-  return element("details", { class: "keys", id: "walk-keys" }, element("summary", {}, "Keyboard shortcuts (when the diagram has focus)"),
+  return element("div", { class: "keys", id: "walk-keys" }, element("p", {}, "When the diagram has focus:"),
     element("dl", {}, ...keys.map(([key, text]) => element("div", {}, element("dt", {}, key), element("dd", {}, text)))));
 }

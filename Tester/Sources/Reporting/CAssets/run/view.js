@@ -33,7 +33,7 @@ class View {
 
   // The distance of lanes in pixels: as much as there is room for, within limits. A story is squeezed more to fit.
   get laneGap() {
-    const [least, most] = this.isAcross ? [this.isStory ? 16 : 26, 70] : [this.isStory ? 18 : 54, 190];
+    const [least, most] = this.isAcross ? [this.isStory ? 16 : 26, 70] : this.isStory ? [18, 260] : [54, 190];
     return Math.max(least, Math.min(most, this.breadth / Math.max(1, this.edges.at(-1))));
   }
 

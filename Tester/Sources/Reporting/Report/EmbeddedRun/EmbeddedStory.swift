@@ -51,6 +51,7 @@ struct EmbeddedStory {
           }
         }
       }
+      if let example { $0.field("irrelevantFaults", trace.recording.faults(irrelevantTo: example)) }
       $0.field("operations", selection.operations)
       $0.field("messages", selection.messages.map { trace.recording.messages[$0].id })
       $0.field("marks", selection.marks.compactMap { indexOfMark[trace.events[$0].subject] })

@@ -20,18 +20,6 @@ extension Report {
   }
 }
 
-extension HTMLReport {
-  /// Writes the first screen of a run of `--suite`: the finding, and right below it the diagram.
-  func writeFinding(_ finding: Anomaly.Example, _ page: inout Markup) {
-    page.element("header", ["class": verdict.style, "id": "finding"]) { header in
-      header.element("p", ["class": "verdict"], text: verdict.word)
-      header.element("h1", text: title)
-      header.element("div", ["class": "first-failure"]) { $0.finding(finding.text) }
-    }
-    writeWalk(&page)
-  }
-}
-
 extension Markup {
   /// Writes a claim, and below it the evidence with the alignment of the console.
   mutating func finding(_ story: String) {

@@ -3,7 +3,7 @@ import EddyRaftLab
 import EddyTiming
 import EddyVerdicts
 
-/// The overview at the top of a report: one labelled track for each fault and for each node, on a common axis of time.
+/// The timeline of a report: one labelled track for each fault and for each node, on a common axis of time.
 struct RunOverview {
   private let recording: Recording
   private let failure: FailurePoint?

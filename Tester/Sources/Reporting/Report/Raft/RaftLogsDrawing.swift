@@ -55,11 +55,6 @@ struct RaftLogsDrawing {
 
   private func x(ofColumn column: Int) -> Double { logLeft + Double(column) * cellWidth }
 
-  /// The drawing as an element of a page that contains ``Stylesheet/raftRun``.
-  var element: String {
-    Markup.svg("raft-logs", title: title, width: width, height: height, stylesheet: "", content: draw)
-  }
-
   /// Draws into an element of the class `raft-logs`, with the upper left corner at the origin.
   func draw(_ svg: inout Markup) {
     svg.label("heading", 0, 14, title)
