@@ -25,28 +25,15 @@ function run([, command, verdict], number) {
   return /^Page: (.*)$/m.exec(output)[1];
 }
 
-const EXPLANATION = ["#anomalies", ".anomaly"];
-const DIAGRAM = [".split", ".split"];
-const WITH_STATE = [".split", "#walk .state"];
-
-// For each bug, its screenshots: the name, a script to run first, and the first and last element to show.
+// For each bug, its screenshots: the name, the tab, and a script to run first.
+const [DIAGRAM, ANOMALIES] = [["diagram", "#diagram", ""], ["explanation", "#anomalies", ""]];
 const SCREENSHOTS = [
-  [["explanation", "", ["#anomalies", "section:has(#values)"]], ["diagram", "", DIAGRAM]],
-  [["diagram", "", DIAGRAM]],
-  [["explanation", "", EXPLANATION], ["diagram", "e.lookAt(720000)", WITH_STATE]],
-  [["explanation", "", EXPLANATION], ["diagram", "", WITH_STATE]],
-  [["explanation", "", EXPLANATION], ["diagram", "", DIAGRAM]],
+  [["explanation", "#values", ""], DIAGRAM],
+  [DIAGRAM],
+  [ANOMALIES, ["diagram", "#diagram", "e.lookAt(720000)"]],
+  [ANOMALIES, DIAGRAM],
+  [ANOMALIES, DIAGRAM],
 ];
-
-/** The report from the top of one element to the bottom of another, as PNG. */
-async function screenshot(page, [first, last]) {
-  // What is out of view has no final height until it is painted.
-  await page.value(`document.querySelectorAll("section, .state").forEach(({ style }) => { style.contentVisibility = "visible"; })`);
-  const clip = await page.value(`(() => { const [a, b] = ["${first}", "${last}"].map((each) => document.querySelector(each).getBoundingClientRect());
-    const x = Math.min(a.left, b.left) - 12; return { x, y: scrollY + a.top - 6, width: Math.max(a.right, b.right) - x + 12, height: b.bottom - a.top + 12, scale: 1 }; })()`);
-  const { data } = await page.send("Page.captureScreenshot", { format: "png", captureBeyondViewport: true, clip });
-  return Buffer.from(data, "base64");
-}
 
 const commands = [...text.matchAll(/```sh\n(eddy simulate[^`]*)```\n\n```\n([^`]*)```/g)];
 assert.equal(commands.length, SCREENSHOTS.length);
@@ -54,12 +41,12 @@ const browser = await Browser.start();
 try {
   for (const [index, command] of commands.entries()) {
     const path = run(command, index + 1);
-    for (const [name, action, elements] of SCREENSHOTS[index]) {
-      const page = await browser.open(path, { width: 1200, height: 900 });
+    for (const [name, fragment, action] of SCREENSHOTS[index]) {
+      const page = await browser.open(path, { width: 1280, height: fragment === "#diagram" ? 800 : 560, fragment });
       await page.value(`(() => { const e = window.eddyExplorer; ${action}; })()`);
-      // The node state updates shortly after the time slider moves.
+      // The log follows shortly after the time slider moves.
       await page.value("new Promise((done) => setTimeout(() => done(true), 300))");
-      writeFileSync(join(root, "docs", "images", `walk-${index + 1}-${name}.png`), await screenshot(page, elements));
+      writeFileSync(join(root, "docs", "images", `walk-${index + 1}-${name}.png`), await page.screenshot());
       await page.close();
     }
   }
