@@ -57,8 +57,9 @@ extension RunFailure: CustomStringConvertible {
       """
     case .messageStorm(let sentence):
       """
-      The run was stopped by a message storm. \(sentence) Check whether a node passes on a message that it has \
-      seen before.
+      Eddy stopped the run in a message storm.
+      \(sentence)
+      Check whether a node passes on a message that it has seen before.
       """
     case .endlessTimers(let count): NodeFailure.endlessTimers(count: count).explanation(of: subject)
     case .processes(let count):

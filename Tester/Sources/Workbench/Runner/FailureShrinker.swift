@@ -55,9 +55,13 @@ package struct FailureShrinker {
   }
 
   /// Returns the smallest plan that a short search finds. Its run need only have one of the original's failures.
-  package func shrinkBriefly() -> SimulationPlan {
+  package func shrinkBriefly(didFind: @escaping (Rerun.Candidate) -> Void) -> SimulationPlan {
     var shrinker = Shrinker(attempts: 80) { plan in
-      rerun(plan)?.signatures.contains(where: failure.signatures.contains) == true
+      guard let smaller = rerun(plan), smaller.signatures.contains(where: failure.signatures.contains) else {
+        return false
+      }
+      didFind(smaller.candidate)
+      return true
     }
     shrinker.operationBudget = 30_000
     return shrinker.shrink(original.plan)

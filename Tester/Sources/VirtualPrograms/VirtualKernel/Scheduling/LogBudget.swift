@@ -5,8 +5,10 @@ package import EddyTiming
 package struct LogBudget {
   /// The nanoseconds that a line takes, and each of its bytes.
   private static let cost: (line: Int, byte: Int) = (10_000, 20)
-  /// About 3,000 short lines are free, so that ordinary logging leaves the schedule as it is.
-  private static let allowance: Duration = .milliseconds(32)
+  /// With ``shortestDelay``, about 3,000 short lines are free, so that ordinary logging leaves the schedule as it is.
+  private static let allowance: Duration = .milliseconds(20)
+  /// The thread may sleep with Python's GIL. Another one asks for that only after it has waited for 5 ms.
+  private static let shortestDelay: Duration = .milliseconds(12)
 
   private var bookedUntil: Instant = .zero
 
@@ -17,6 +19,6 @@ package struct LogBudget {
   /// How long the thread must sleep before its next call.
   package func delay(at now: Instant) -> Duration? {
     let debt: Duration = bookedUntil - now - Self.allowance
-    return debt > .milliseconds(1) ? debt : nil
+    return debt > Self.shortestDelay ? debt : nil
   }
 }

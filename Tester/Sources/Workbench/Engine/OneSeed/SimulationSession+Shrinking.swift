@@ -63,7 +63,7 @@ extension SimulationSession {
     guard results.anomalies.contains(where: { $0.category != .unavailable }) else { return nil }
     let progress = ShrinkProgress(of: outcome, observer, isQuiet: logs.quiet, printsFinds: false)
     progress.search = interruption
-    let plan: SimulationPlan = shrinker(of: outcome, progress).shrinkBriefly()
+    let plan: SimulationPlan = shrinker(of: outcome, progress).shrinkBriefly(didFind: progress.show)
     if let signal = progress.end() { interruption.record(signal) }
     guard plan != outcome.plan, let (smaller, directory, found) = try? storeQuietly(plan, withReruns: false),
       let explained = found.results, explained.validity == .invalid
