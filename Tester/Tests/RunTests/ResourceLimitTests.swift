@@ -19,6 +19,23 @@ import Testing
     }
   }
 
+  /// Passes on each copy of a value, or sends each value that it has to each peer again and again.
+  private final class Repeater: Handler {
+    private let period: Duration?
+
+    init(every period: Duration?) { self.period = period }
+
+    func receive(_ message: Message, on node: Node) throws(RPCError) {
+      if message.type == "echo" { node.reply(to: message, type: "echo_ok") { $0.field("echo", 1) } }
+      if message.type == "echo" || period == nil { spread(on: node) }
+    }
+
+    private func spread(on node: Node) {
+      for peer in node.peers { node.send(to: peer, type: "rumour") { $0.field("value", 7) } }
+      if let period { node.after(period) { self.spread(on: $0) } }
+    }
+  }
+
   /// Logs a line each millisecond.
   private final class Chatterer: Handler {
     func start(on node: Node) { chatter(node) }
@@ -65,6 +82,21 @@ import Testing
     expectContains(words, "The limit is 2,000 messages or 1024 MiB")
     expectContains(words, "per operation), n")
     expectContains(words, #" of them "rumour" to n"#)
+  }
+
+  @Test(arguments: [3, 5, 25], Latency.Distribution.allCases)
+  func aStormOfValuesEndsLongBeforeTheLimits(nodes: Int, distribution: Latency.Distribution) throws {
+    let (failure, run) = failure(nodes: nodes, latency: distribution, limits: ResourceLimits()) {
+      Repeater(every: nil)
+    }
+    try expectContains(require(failure).description, "keep sending each other the same messages")
+    expectAtMost(run.network.journal.messageCount, 70_000)
+  }
+
+  @Test func frequentRetriesAreNoStorm() {
+    let (failure, run) = failure(nodes: 3, limits: ResourceLimits()) { Repeater(every: .milliseconds(50)) }
+    expectNil(failure)
+    expectContains(30_000..., run.network.journal.messageCount)
   }
 
   @Test func bytesInFlightAreBoundedToo() {

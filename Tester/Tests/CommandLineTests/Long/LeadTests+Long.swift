@@ -1,0 +1,33 @@
+import Foundation
+import TesterSupport
+import Testing
+
+@testable import CommandLineTests
+
+extension LeadTests {
+  @Suite(.long) struct Long {
+    private let suite = LeadTests()
+
+    @Test func aChallengeWithoutACauseShowsASmallRunAndItsPage() throws {
+      let folder = try suite.counter()
+      let (code, text) = try folder.eddy("challenge 4 --bin ./node.py --simulate --seeds 1..1")
+      expectEqual(code, 1, "\(text)")
+      expectContains(text, "has 2 nodes, 2 clients, 4 operations, no faults")
+      expectEqual(text.split(separator: "\n").count { $0.contains(" → ok") }, 4, "\(text)")
+      let page = try require(text.firstMatch(of: /Page: (.*)/)).1
+      try expectContains(folder.text(of: String(page)), "g-counter, 2 nodes")
+      let command = try require(text.firstMatch(of: /To repeat that run: (.*)/)).1
+      try expectContains(folder.shell(String(command)).text, "2 of 2 final reads returned a wrong sum")
+    }
+
+    @Test func aStormRunsOnce() throws {
+      let folder = try suite.folder(
+        initial: "[]", update: "[body['message']]",
+        merge: "[send(node, body) for node in others] and state", field: "messages")
+      let (code, text) = try folder.eddy("challenge 3b --bin ./node.py --simulate --seeds 1..1 --verbose")
+      expectEqual(code, 255, "\(text)")
+      expectContains(text, "keep sending each other the same messages")
+      expectLacks(text, "Rerunning")
+    }
+  }
+}
