@@ -43,11 +43,17 @@ import Testing
     let folder = try folder(
       initial: "[]", update: "[body['message']]", merge: "body['state']", field: "messages")
     let text = try folder.eddy(
-      "simulate -w broadcast --bin ./node.py --node-count 3 --time-limit 2 --latency 10 --seed 1"
+      "simulate -w broadcast --bin ./node.py --node-count 3 --time-limit 4 --rate 20 --latency 10 --seed 1"
     ).text
     expectContains(text, "but its own last read lacks it")
     expectContains(text, "received `state` from n")
     expectLacks(text, "No node forwarded")
+  }
+
+  @Test func aRunWithoutOperationsCanBeShrunk() throws {
+    let run = try counter().eddy(
+      "simulate -w echo --bin /bin/false --node-count 1 --rate 0 --seed 1 --shrink")
+    expectContains(run.text, "shrunk: ")
   }
 
   @Test func aRunWithoutACauseOffersASmallerOne() throws {

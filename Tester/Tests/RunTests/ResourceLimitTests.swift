@@ -52,12 +52,12 @@ import Testing
 
   private func failure(
     nodes: Int, deliveryOrder: DeliveryOrder = .independent, latency: Latency.Distribution = .constant,
-    limits: ResourceLimits, makeHandler: @escaping () -> any Handler
+    faults: [Fault] = [], limits: ResourceLimits, makeHandler: @escaping () -> any Handler
   ) -> (RunFailure?, TestRun) {
     var options = TestOptions(
       workload: "echo", nodes: TestOptions.nodeNames(nodes), timeLimit: .seconds(20),
       latency: Latency(mean: 10, distribution: latency))
-    options.deliveryOrder = deliveryOrder
+    (options.deliveryOrder, options.faults) = (deliveryOrder, faults)
     let run = TestRun(options, workload: EchoWorkload(options))
     run.limits = limits
     SimulatedRun(run) { _ in makeHandler() }.runToEnd()
@@ -93,8 +93,10 @@ import Testing
     expectAtMost(run.network.journal.messageCount, 70_000)
   }
 
-  @Test func frequentRetriesAreNoStorm() {
-    let (failure, run) = failure(nodes: 3, limits: ResourceLimits()) { Repeater(every: .milliseconds(50)) }
+  @Test(arguments: [[], [Fault.partition]]) func frequentRetriesAreNoStorm(faults: [Fault]) {
+    let (failure, run) = failure(nodes: 3, faults: faults, limits: ResourceLimits()) {
+      Repeater(every: .milliseconds(50))
+    }
     expectNil(failure)
     expectContains(30_000..., run.network.journal.messageCount)
   }

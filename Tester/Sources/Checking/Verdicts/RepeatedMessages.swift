@@ -3,8 +3,6 @@ package import EddyWire
 
 /// Counts messages with the same sender, receiver and content.
 package struct RepeatedMessages {
-  /// Nodes that keep up with their clients send fewer messages to each other.
-  package static let leastPerOperation: Int = 100
   /// The maximum number of messages in the sentence.
   private static let limit: Int = 3
 

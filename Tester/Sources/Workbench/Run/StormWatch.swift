@@ -5,10 +5,11 @@ import EddyWire
 /// Notices a message storm while it is small: nodes multiply the same messages faster than any timer would repeat them.
 ///
 /// It looks at periods in which the number of messages between nodes doubles. One stormy period may be a burst of answers
-/// to distinct requests, so it takes two in a row.
+/// to distinct requests, so it takes two in a row. Retries pile up during a fault, so its messages must be left out.
 struct StormWatch {
   /// The copies of one message in a stormy period, and for each of its milliseconds.
-  private static let leastCopies: (total: Int, perMillisecond: Double) = (32, 2)
+  private static let leastCopies: (total: Int, perMillisecond: Double) = (32, 1.5)
+  private static let leastPerOperation: Int = 1_000
   private static let firstCount: Int = 2_048
 
   private var count: Int = 0
@@ -24,9 +25,10 @@ struct StormWatch {
     guard count == period.end else { return nil }
     let least: Int = max(
       Self.leastCopies.total, Int(Self.leastCopies.perMillisecond * (now - period.start).milliseconds))
-    let isHeavy: Bool = count >= RepeatedMessages.leastPerOperation * operations
-    let sentence: String? = isHeavy ? repeated.flatMap { $0.mostCopies >= least ? $0.sentence : nil } : nil
+    let sentence: String? = repeated.flatMap { $0.mostCopies >= least ? $0.sentence : nil }
     defer { wasStormy = sentence != nil }
+    // The storm can be reported two periods from now.
+    let isHeavy: Bool = 4 * count >= Self.leastPerOperation * operations
     repeated = isHeavy && (count == Self.firstCount || count >= least) ? RepeatedMessages() : nil
     period = (now, 2 * count)
     return wasStormy ? sentence : nil

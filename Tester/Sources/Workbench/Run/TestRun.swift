@@ -189,7 +189,7 @@ extension TestRun {
       if context.raft.countsUsage {
         context.raft.noteMessage(from: node, to: receiver, length: line.count, at: context.now)
       }
-      if case .node = receiver, workloadDriver != nil,
+      if case .node = receiver, workloadDriver != nil, !faults.hasOpenRows,
         let sentence = storms.add(parsed.message, at: context.now, operations: progress.invoked)
       {
         return fail(RunFailure(.messageStorm(sentence), node: options.nodes[node]))

@@ -64,7 +64,7 @@ package struct FailureShrinker {
       return true
     }
     shrinker.operationBudget = 30_000
-    return shrinker.shrink(original.plan)
+    return shrinker.shrinkBriefly(original.plan)
   }
 
   private func rerun(_ plan: SimulationPlan) -> Rerun? { trials.rerun(plan, summary: Rerun.init(candidate:)) }

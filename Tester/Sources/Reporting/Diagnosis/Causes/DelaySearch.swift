@@ -20,9 +20,13 @@ struct DelaySearch {
   let search: CauseSearch
   let delays: DelaySummary
 
-  /// A failing variant with as few sites as reruns could establish. `failing` must fail with all sites, and pass without.
-  func fewestSites(in failing: RunVariant) -> RunVariant? {
+  /// A failing variant with as few sites as reruns could establish. `original` must fail with all sites, and pass without.
+  func fewestSites(in original: RunVariant) -> RunVariant? {
     var (candidates, deciding): ([Int], [Int]) = (Array(delays.areLong.indices), [])
+    // Delays of different lengths steer the threads, so a race needs fewer sites if they are all equally short.
+    var race: RunVariant = original.delaying(at: candidates)
+    race.longestDelay = Self.shortestLength
+    let failing: RunVariant = search.occurs(in: race) == true ? race : original
     while true {
       let found = Bisection(candidates) { kept, _ in search.occurs(in: failing.delaying(at: kept + deciding))
       }
@@ -32,7 +36,7 @@ struct DelaySearch {
       guard let isEnough = search.occurs(in: chosen) else { return nil }
       if isEnough, deciding.count == 1 { return chosen }
       // Several delays may only add up, or steer the threads to the one place that matters.
-      let alone: RunVariant = failing.delaying(at: [site]).withDelays(of: delays.limit)
+      let alone: RunVariant = original.delaying(at: [site]).withDelays(of: delays.limit)
       if deciding.count < Self.namedLimit, search.occurs(in: alone) == true { return alone }
       if isEnough { return chosen }
       if deciding.count >= Self.namedLimit, candidates.count <= Self.undecidedLimit {

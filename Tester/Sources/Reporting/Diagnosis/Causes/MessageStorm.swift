@@ -5,7 +5,8 @@ import EddyVerdicts
 import EddyWire
 
 extension Recording {
-  /// The messages of each node in a storm.
+  /// The messages of a storm for each operation, and those of each node in a second.
+  private static let leastPerOperation: Int = 100
   private static let leastPerSecond: Double = 200
 
   /// A sentence on nodes that send each other the same messages without end; nil if they do not.
@@ -20,7 +21,7 @@ extension Recording {
     let between = messages.filter { nodeNames.contains($0.source) && nodeNames.contains($0.destination) }
     let operations = history.invocationCount
     guard let first = between.first, let last = between.last,
-      between.count >= RepeatedMessages.leastPerOperation * max(1, operations)
+      between.count >= Self.leastPerOperation * max(1, operations)
     else { return nil }
     let seconds = max(1, (last.sent - first.sent).milliseconds / 1000)
     guard Double(between.count) >= Self.leastPerSecond * seconds * Double(nodes.count) else {

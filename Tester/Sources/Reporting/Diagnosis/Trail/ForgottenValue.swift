@@ -2,6 +2,7 @@ import EddyHistory
 import EddyNetwork
 import EddyTiming
 import EddyTraffic
+import EddyVerdicts
 import EddyWire
 
 /// A value of a set that the node which acknowledged it has lost again, so that it could not pass it on.
@@ -28,7 +29,7 @@ struct ForgottenValue {
     guard let had = carriers.last(where: { $0.source == node }),
       let lacks = recording.messages.first(where: {
         $0.sent > had.sent && ($0.source, $0.destination, $0.type) == (node, had.destination, had.type)
-      })
+      }), Self.sendsWholeSet(like: had, after: own, recording)
     else { return }
     let received: [MessageRecord] = recording.messages.filter { (message: MessageRecord) -> Bool in
       message.destination == node && recording.nodes.contains(message.source)
@@ -40,5 +41,22 @@ struct ForgottenValue {
     guard !received.isEmpty else { return }
     let names: [String] = received.map { "\($0.type.asCode) from \($0.source) (message \($0.id))" }
     sentence += " In between, \(node) received \(names.enumerated(limit: 3))."
+  }
+
+  /// Whether a message of this kind has had all values of the sender's previous read. A node that sends only new values
+  /// rightly leaves out old ones.
+  private static func sendsWholeSet(
+    like model: MessageRecord, after reads: [Operation], _ recording: Recording
+  ) -> Bool {
+    let link: [MessageRecord] = recording.messages.filter {
+      ($0.source, $0.destination, $0.type) == (model.source, model.destination, model.type)
+    }
+    return reads.prefix(50).contains { (read: Operation) -> Bool in
+      guard let values = read.value?.arrayElements, values.count > 1,
+        let next = link.first(where: { $0.sent >= read.time })
+      else { return false }
+      let fields: [UInt8] = Array(Message(accepted: next.line).fieldValues.joined(separator: " ").utf8)
+      return values.allSatisfy { Token($0.plainText ?? $0.description).occurs(in: fields) }
+    }
   }
 }

@@ -105,7 +105,8 @@ final class SweepEnding {
     let isAnnounced: Bool = session.showsBriefly && printer.hasShown(first)
     observer.report("")
     for line in conclusion.report.headings(of: first) { observer.report(line) }
-    if !isAnnounced { observer.report("Replaying seed \(first):") }
+    let isKeptAbort: Bool = sweep.beginsWithAbort && sweep.keptRuns[first] != nil
+    if !isAnnounced, !isKeptAbort { observer.report("Replaying seed \(first):") }
     shownSeed = first
     let verdict: TestVerdict = try replays.show(first)
     if !verdict.endsSweep { replays.storeOthers(in: conclusion.table, besides: first) }

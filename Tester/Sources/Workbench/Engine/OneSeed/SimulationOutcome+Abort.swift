@@ -29,7 +29,7 @@ extension SimulationOutcome {
   }
 
   private func reason(for failure: RunFailure, nodeLogs: String?) -> String {
-    guard reproducibility != nil else { return "\(failure)" }
+    guard reproducibility != nil, !failure.isStorm else { return "\(failure)" }
     let node: Int? = run.options.nodes.firstIndex(of: failure.node)
     let report = FailureReport(
       failure, unfinishedLine: unfinishedLine, log: log.filter { $0.node == node }.map(\.text),

@@ -65,14 +65,19 @@ extension SimulationSession {
     progress.search = interruption
     let plan: SimulationPlan = shrinker(of: outcome, progress).shrinkBriefly(didFind: progress.show)
     if let signal = progress.end() { interruption.record(signal) }
-    guard plan != outcome.plan, let (smaller, directory, found) = try? storeQuietly(plan, withReruns: false),
+    let origin: String = "This is a smaller version of the run of `\(test.commandLine(of: outcome).line)`."
+    guard plan != outcome.plan,
+      let (smaller, directory, found) = try? storeQuietly(plan, withReruns: false, note: origin),
       let explained = found.results, explained.validity == .invalid
     else { return nil }
     let lines: [String] =
-      ["", "The smallest run found that also fails has \(smaller.size):"] + smaller.operationLines
+      [
+        "",
+        "The smallest run found\(isSearchInterrupted ? " until the interruption" : "") that also fails has \(smaller.size):",
+      ] + smaller.operationLines
       + explained.failureEvidence.prefix(1).map(\.consoleText)
       + (explained.lacksCause ? [] : found.causes.prefix(1).flatMap(\.text.causeLines))
-      + ["To repeat that run: \(smaller.command)", ""]
+      + ["To replay that run: \(smaller.command)", ""]
     return RunConclusion.Lead(lines: lines, directory: directory.path)
   }
 
@@ -96,19 +101,30 @@ extension SimulationOutcome {
   /// A line for each operation and each fault of a small run of a workload.
   fileprivate var operationLines: [String] {
     guard plan.target.hasWorkload, run.progress.invoked <= Self.listedOperations else { return [] }
-    func text(of entry: Operation?) -> String {
-      guard let value = entry?.value, value.description != "null" else { return "" }
-      return " " + (entry?.transactionText ?? value.description).visible(limit: 100)
+    let faults: [(time: Instant, text: String)] = run.history.faults.compactMap { (fault: FaultInterval) in
+      let end: String = fault.end.map { " until \($0.seconds)" } ?? ""
+      return fault.record.effect(on: []).map { (fault.start, $0 + end) }
     }
-    return run.history.compactMap { (entry: Operation) -> String? in
-      let start: String = "  \(entry.time.seconds.padded(to: 10))"
-      guard entry.process != .nemesis else { return "\(start)fault  \(entry.function)\(text(of: entry))" }
-      guard entry.kind == .invoke else { return nil }
-      let end: Operation? = run.history.completion(of: entry)
-      let result: String =
-        end?.error.map { " \($0)".visible(limit: 100) } ?? (end?.value == entry.value ? "" : text(of: end))
-      return
-        "\(start)\((entry.node ?? "").padded(to: 7))\(entry.function)\(text(of: entry)) → \(end?.kind.rawValue ?? "no answer")\(result)"
+    let invocations: [Operation] = run.history.filter { $0.kind == .invoke && $0.process != .nemesis }
+    let operations: [(time: Instant, text: String)] = invocations.map { (entry: Operation) in
+      let summary: String = entry.summary(endingWith: run.history.completion(of: entry))
+      return (entry.time, (entry.node ?? "").padded(to: 4) + summary.visible(limit: 160))
     }
+    return (faults + operations).sorted { $0.time < $1.time }.map {
+      "  \($0.time.seconds.padded(to: 10))\($0.text)"
+    }
+  }
+}
+
+extension Operation {
+  /// Such as `add 3 → ok`, or `read → ok 3`.
+  fileprivate func summary(endingWith end: Operation?) -> String {
+    func text(_ value: RawJSON?) -> String {
+      value.flatMap { $0.description == "null" ? nil : " \($0)" } ?? ""
+    }
+    let outcome: String = (end?.kind.rawValue ?? "no answer") + (end?.error.map { " \($0)" } ?? "")
+    // The steps of a transaction include their results.
+    if let steps = end?.transactionText ?? transactionText { return "\(steps) → \(outcome)" }
+    return "\(function)\(text(value)) → \(outcome)\(end?.value == value ? "" : text(end?.value))"
   }
 }

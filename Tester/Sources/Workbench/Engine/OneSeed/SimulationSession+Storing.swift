@@ -45,7 +45,7 @@ extension SimulationSession {
   }
 
   /// Runs a plan and stores it, without output. `latest` stays as it is. A run that a signal has cut short is not stored.
-  func storeQuietly(_ plan: SimulationPlan, withReruns: Bool) throws
+  func storeQuietly(_ plan: SimulationPlan, withReruns: Bool, note: String? = nil) throws
     -> (outcome: SimulationOutcome, directory: RunDirectory, found: RunConclusion.Explanation)?
   {
     var settings = RunSettings(trap: runner.trap(of: plan))
@@ -57,6 +57,7 @@ extension SimulationSession {
     let directory = try RunDirectory(
       unlinkedIn: request.store, workload: name(of: plan), time: System.wallClockNow)
     var quiet = conclusion(of: outcome, in: .success(directory), LineRecorder())
+    if let note { quiet.notes.append(.note(.remark, note)) }
     if withReruns { quiet.search = search(for: outcome, LineRecorder()) }
     return (outcome, directory, quiet.conclude(outcome))
   }

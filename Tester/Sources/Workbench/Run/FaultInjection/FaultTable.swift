@@ -70,6 +70,7 @@ final class FaultTable {
 
   /// The rows that have not ended, including omitted rows.
   var openRows: [Row] { open.map { rows[$0] } }
+  var hasOpenRows: Bool { !open.isEmpty }
   var activeRows: [Row] { openRows.filter { !$0.isOmitted } }
   /// What is left of the cluster if the active faults never end.
   var lasting: LastingFaults { state.lasting(among: nodes) }

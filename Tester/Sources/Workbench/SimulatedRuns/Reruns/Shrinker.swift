@@ -43,10 +43,19 @@ package struct Shrinker {
     return plan
   }
 
+  /// Shrinks only the time, the faults and the operations. A node may be correct only for the given number of nodes.
+  package mutating func shrinkBriefly(_ original: SimulationPlan) -> SimulationPlan {
+    var plan: SimulationPlan = original
+    shorten(&plan)
+    shrinkFaults(&plan)
+    shrinkOperations(&plan, fewEnough: 12)
+    return plan
+  }
+
   /// Tries short runs first, because they are cheap and make all later attempts cheap.
   private mutating func shorten(_ plan: inout SimulationPlan) {
     guard plan.target.hasWorkload else { return }
-    var tenths: Int = max(1, Int(100 / plan.options.rate))
+    var tenths: Int = max(1, Int(min(1e6, 100 / plan.options.rate)))
     while Duration.milliseconds(200 * tenths) <= plan.options.timeLimit {
       if attempt(&plan, { $0.options.timeLimit = .milliseconds(100 * tenths) }) { return }
       tenths *= 3
@@ -178,7 +187,9 @@ extension Shrinker {
   /// If clients wait for nodes that are down, a run with fewer operations reaches a given operation earlier
   /// than the whole run. A limit found with all operations would therefore be too tight; so large blocks come
   /// first.
-  private mutating func shrinkOperations(_ plan: inout SimulationPlan) {
+  ///
+  /// - Parameter fewEnough: The number of operations for which no other seeds are tried.
+  private mutating func shrinkOperations(_ plan: inout SimulationPlan, fewEnough: Int = 0) {
     let most = Int(min(1e6, plan.options.timeLimit.milliseconds / 1000 * plan.options.rate * 3)) + 1
     skipOperations(&plan, below: min(plan.options.operationLimit, most), blocks: 64)
     minimize(&plan, from: 0, to: min(plan.options.operationLimit, most)) { $0.options.operationLimit = $1 }
@@ -187,7 +198,7 @@ extension Shrinker {
       $0 < plan.options.operationLimit
     }
     skipOperations(&plan, below: plan.options.operationLimit, blocks: .max)
-    drawFewer(&plan)
+    if plan.options.operationLimit - plan.options.skippedOperations.count > fewEnough { drawFewer(&plan) }
   }
 
   /// Tries far fewer operations with one of the next seeds. The operations that remain may all be needed for
