@@ -154,10 +154,12 @@ import Testing
   }
 
   @Test(.needsPtrace) func theBudgetStopsASeedThatNeverEnds() throws {
-    let (code, text) = try eddy([
-      "simulate", "--run", "while sleep 0.01; do :; done", "--time-limit", "1000000",
-      "--seeds", "1..2", "--budget", "200ms", "--store", directory,
-    ])
+    // In a directory with much Python, a run to compile it would come first.
+    let (code, text) = try ProjectFolder(services: "").shell(
+      """
+      rm compose.yaml
+      eddy simulate --run 'while sleep 0.01; do :; done' --time-limit 1000000 --seeds 1..2 --budget 200ms
+      """)
     expectEqual(code, 2, "\(text)")
     expectContains(text, "Unknown: no seed finished within --budget.")
   }

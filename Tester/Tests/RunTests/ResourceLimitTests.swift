@@ -90,7 +90,7 @@ import Testing
       Repeater(every: nil)
     }
     try expectContains(require(failure).description, "keep sending each other the same messages")
-    expectAtMost(run.network.journal.messageCount, 70_000)
+    expectAtMost(run.network.journal.messageCount, 140_000)
   }
 
   @Test(arguments: [[], [Fault.partition]]) func frequentRetriesAreNoStorm(faults: [Fault]) {

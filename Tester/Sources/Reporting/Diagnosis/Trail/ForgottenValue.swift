@@ -26,32 +26,31 @@ struct ForgottenValue {
     guard let last = own.last, !hasValue(last), !isKept || own.contains(where: hasValue) else { return nil }
     sentence =
       "\(node) acknowledged \(value.label) at \(written.seconds), but its own last read lacks it, without a restart."
-    guard let had = carriers.last(where: { $0.source == node }),
-      let lacks = recording.messages.first(where: {
-        $0.sent > had.sent && ($0.source, $0.destination, $0.type) == (node, had.destination, had.type)
-      }), Self.sendsWholeSet(like: had, after: own, recording)
+    guard let first = carriers.first(where: { $0.source == node }) else { return }
+    let link: [MessageRecord] = recording.messages.filter {
+      ($0.source, $0.destination, $0.type) == (node, first.destination, first.type)
+    }
+    let carrierIDs: Set<Int> = Set(carriers.map(\.id))
+    guard let gap = link.firstIndex(where: { $0.id > first.id && !carrierIDs.contains($0.id) }),
+      Self.hasWholeSets(link, after: own)
     else { return }
+    let (had, lacks): (MessageRecord, MessageRecord) = (link[gap - 1], link[gap])
     let received: [MessageRecord] = recording.messages.filter { (message: MessageRecord) -> Bool in
       message.destination == node && recording.nodes.contains(message.source)
         && message.received.contains(where: (had.sent...lacks.sent).contains)
     }
     messages = [had, lacks] + received.prefix(3)
     sentence +=
-      " It last sent the value in \(had.type.asCode) (message \(had.id)). The next one (message \(lacks.id)) lacks it."
+      " It still sent the value in \(had.type.asCode) (message \(had.id)). The next one (message \(lacks.id)) lacks it."
     guard !received.isEmpty else { return }
     let names: [String] = received.map { "\($0.type.asCode) from \($0.source) (message \($0.id))" }
     sentence += " In between, \(node) received \(names.enumerated(limit: 3))."
   }
 
-  /// Whether a message of this kind has had all values of the sender's previous read. A node that sends only new values
+  /// Whether one of a link's messages has had all values of the sender's previous read. A node that sends only new values
   /// rightly leaves out old ones.
-  private static func sendsWholeSet(
-    like model: MessageRecord, after reads: [Operation], _ recording: Recording
-  ) -> Bool {
-    let link: [MessageRecord] = recording.messages.filter {
-      ($0.source, $0.destination, $0.type) == (model.source, model.destination, model.type)
-    }
-    return reads.prefix(50).contains { (read: Operation) -> Bool in
+  private static func hasWholeSets(_ link: [MessageRecord], after reads: [Operation]) -> Bool {
+    reads.prefix(50).contains { (read: Operation) -> Bool in
       guard let values = read.value?.arrayElements, values.count > 1,
         let next = link.first(where: { $0.sent >= read.time })
       else { return false }

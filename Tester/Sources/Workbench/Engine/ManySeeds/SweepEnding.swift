@@ -154,7 +154,8 @@ final class SweepEnding {
       session.planner.texts[PlanOption.maxDelay.name] == nil
     else { return nil }
     let limit: String = DelayPlan.usualLimit.short
-    return "No delay was longer than \(limit). To outlast a longer sleep or timeout, add --max-delay 1000."
+    let advice: String = request.hasFixedFlags ? "" : " To outlast a sleep or timeout, add --max-delay 1000."
+    return "No delay was longer than \(limit).\(advice)"
   }
 
   /// Reports the last lines. Scripts expect those of a valid sweep to begin with its counts and its verdict.

@@ -130,7 +130,9 @@ struct RunConclusion {
     let hasFailed: Bool = found.results?.validity == .invalid || run.failure != nil && !run.hasNotStarted
     guard outcome == nil, hasFailed else { return [] }
     let canShrink: Bool = request.challenge != nil && found.results?.lacksCause == true
-    return (canShrink ? ["For a smaller run, add --simulate."] : []) + [ReplayLabel.replay.line(command.line)]
+    return (canShrink ? ["'eddy challenge --simulate' shows a smaller run."] : []) + [
+      ReplayLabel.replay.line(command.line)
+    ]
   }
 
   private var checkedResults: Results { outcome?.results ?? Results(of: run, checker: checker) }
