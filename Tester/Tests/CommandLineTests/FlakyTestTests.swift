@@ -95,8 +95,8 @@ import Testing
     expectLacks(text, "not flaky")
   }
 
-  @Test(arguments: ["--as-given", "--as-given --random-schedule"])
-  func aBusyWaitPaysForItsLogLines(flags: String) throws {
+  @Test(arguments: [("-IS", ""), ("-ISu", ""), ("-IS", "--random-schedule")])
+  func aBusyWaitPaysForItsLogLines(options: String, flags: String) throws {
     let source = """
       import sys, threading
       done, count = threading.Event(), 0
@@ -107,7 +107,7 @@ import Testing
       assert count < 30_000, count
       """
     let run = try folder(["wait.py": source]).eddy(
-      "simulate --run 'python3 -IS wait.py' \(flags) --no-reruns")
+      "simulate --run 'python3 \(options) wait.py' --as-given \(flags) --no-reruns")
     expectEqual(run.code, 0, "\(run.text.suffix(1_000))")
     expectContains(run.text, "reproducible: yes")
   }

@@ -23,6 +23,13 @@ extension PythonSiteTests {
       expectEqual(run.code, 0, "\(run.text)")
     }
 
+    @Test(.needs(freeThreaded)) func theFirstThreadHasSitesWithoutTheGIL() throws {
+      let source = PythonSiteTests.program("items += (1,)").replacing("range(12)", with: "range(1)")
+      let text = try FlakyTestTests().search(
+        "\(freeThreaded) -IS add.py", in: FlakyTestTests().folder(["add.py": source]), "--swarm --no-reruns")
+      expectContains(text, "an item was lost")
+    }
+
     @Test(.needs(freeThreaded)) func aLockProtectsAStatementWithoutTheGIL() throws {
       let run = try suite.sweep(
         freeThreaded, "with globals().setdefault(0, threading.Lock()): items += (1,)")

@@ -11,6 +11,7 @@ typedef struct {
   uint64_t is_initialized, run_string, add_pending_call, take_gil, release_gil;
   /// Whether it is 3.11 or later. In older versions, a profile function restores stale values of closure variables.
   bool has_sites;
+  bool is_free_threaded;
 } eddy_python;
 
 eddy_python eddy_python_find(int32_t process);

@@ -18,6 +18,7 @@ typedef struct {
 static void match_function(const char *name, const Elf64_Sym *symbol, const Elf64_Shdr *section, void *context) {
   const search *in = context;
   const uint64_t offset = symbol->st_value - section->sh_addr + section->sh_offset - in->code->offset;
+  if (name[0] == '_' && strcmp(name, "_Py_MergeZeroLocalRefcount") == 0) in->python->is_free_threaded = true;
   if (name[0] != 'P' || offset >= in->code->end - in->code->start) return;
   const uint64_t address = in->code->start + offset;
   if (strcmp(name, "Py_IsInitialized") == 0) in->python->is_initialized = address;

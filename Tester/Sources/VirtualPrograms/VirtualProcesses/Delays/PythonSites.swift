@@ -13,6 +13,7 @@ final class PythonSites {
   private struct Interpreter {
     let api: eddy_python
     var isMainThreadHooked: Bool = false
+    var hasEverStarted: Bool = false
   }
 
   /// The descriptor on which a thread reads to be delayed without the GIL, and writes the description of its stack.
@@ -60,6 +61,11 @@ final class PythonSites {
     return interpreter.isMainThreadHooked
   }
 
+  /// Whether no GIL keeps a new thread from finishing before the hooks are installed.
+  func mayEscapeHooks(_ thread: VirtualThread) -> Bool {
+    interpreters[thread.process.id].map { $0.api.is_free_threaded && !$0.hasEverStarted } ?? false
+  }
+
   // MARK: Questions
 
   /// The set of CPUs that answers a call. Nil unless the hooks have made it.
@@ -72,6 +78,7 @@ final class PythonSites {
     }
     switch Question(rawValue: number) ?? .firstSite {
     case .started:
+      interpreters[process.id]?.hasEverStarted = true
       delays.report(NodeEvent(.threadedCode(hasSites: true)))
       if !delays.selection.includesLibraries { return Self.sparesLibraries }
     case .failed: delays.report(NodeEvent(.threadedCode(hasSites: false), "Python under a profiler"))

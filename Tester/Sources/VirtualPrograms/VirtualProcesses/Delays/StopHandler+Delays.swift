@@ -67,7 +67,9 @@ extension StopHandler {
     guard table.isUnderTest(thread.process),
       let delay = table.delays?.visit(.start, point: 0, at: scheduler.now)
     else {
-      return scheduler.enqueue(thread)
+      guard table.delays?.python?.mayEscapeHooks(thread) == true else { return scheduler.enqueue(thread) }
+      scheduler.sleep(thread, nil, for: .nanoseconds(1))
+      return
     }
     scheduler.sleep(thread, nil, for: delay.length)
     guard delay.isDescribed else { return }

@@ -151,7 +151,7 @@ final class StopHandler: SyscallHandler {
   /// Charges a call to the node's CPU. If the node is busy, the thread sleeps and then makes the call again.
   private func delayIfBusy(_ call: Syscall, _ thread: VirtualThread) -> Step? {
     guard
-      let delay = scheduler.charge(call.number, to: thread) ?? thread.logBudget.delay(at: scheduler.now)
+      let delay = scheduler.charge(call.number, to: thread)
         ?? table.delays?.pauseBeforeCall(at: scheduler.now)
     else { return nil }
     if scheduler.slowdown > 1, !hasWarnedOfSlowdown {
@@ -171,6 +171,10 @@ final class StopHandler: SyscallHandler {
     case .call:
       guard let call = Ptrace.call(of: thread.id) else { return run(thread) }
       thread.hostSleepCount = 0
+      if let delay = thread.logBudget.delay(at: scheduler.now) {
+        thread.repeatsCall = true
+        return scheduler.sleep(thread, .restart, for: delay)
+      }
       if let lock = LockCall(call) { return reached(lock, by: thread, isPreempted: isPreempted) }
       if let step = delayIfBusy(call, thread) { return step }
       table.delays?.instructions?.countCall(by: thread)
