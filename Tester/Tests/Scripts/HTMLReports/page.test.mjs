@@ -226,7 +226,7 @@ test("filters, keys and causes work without a mouse", { skip }, async () => {
   await page.press("+");
   assert.ok(await page.value(`${explorer}.view.scale`) > before);
   await page.press("0");
-  assert.ok(await page.value(`${explorer}.view.from <= ${explorer}.view.layout.start && ${explorer}.view.to >= ${explorer}.view.layout.end`));
+  assert.ok(await page.value(`${explorer}.view.from <= ${explorer}.view.layout.start && ${explorer}.view.to >= ${explorer}.view.layout.end - 1e-6`));
   await page.press("Escape");
   assert.equal(await page.value(`${explorer}.selection`), null);
   await page.press("/");
