@@ -28,7 +28,7 @@ extension DiskHost {
     withDuplicate(of: fd, in: process, Self.writableFile(at:)) ?? nil
   }
 
-  /// The same for a descriptor of Eddy's own.
+  /// The same for a descriptor in Eddy's process.
   package static func writableFile(at duplicate: Int32) -> FileStatus? {
     guard let status = FileStatus(of: duplicate), status.isRegular else { return nil }
     return FileCall.OpenFlags(eddy_disk_flags(duplicate)).isWritable ? status : nil
