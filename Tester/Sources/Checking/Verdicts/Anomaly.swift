@@ -28,6 +28,8 @@ public struct Anomaly: Sendable {
     public var circumstances: [String] = []
     /// Whether the circumstances name faults as a cause.
     package var blamesFaults = false
+    /// The numbers of the faults that reruns have not shown to be irrelevant; nil if they have cleared none.
+    package var relevantFaults: [Int]?
     /// What brought it about; nil if that is not known, or if the run has nothing to blame.
     package var cause: FailureCause?
     /// The `id`s of the messages that the circumstances are about.
@@ -169,6 +171,7 @@ public struct Anomaly: Sendable {
     }
     if !example.messages.isEmpty { object["messages"] = json(example.messages) }
     if example.blamesFaults { object["blames-faults"] = true }
+    object["relevant-faults"] = example.relevantFaults.map { json($0) }
     object["cause"] = example.cause?.json
     object["moment"] = example.moment?.json
     return .object(object)

@@ -137,6 +137,7 @@ package struct StoredRun: Sendable {
       anomaly.examples[0].cause = FailureCause(json: known["cause"])
       anomaly.examples[0].messages = known["messages"]?.elements.compactMap(\.integer) ?? []
       anomaly.examples[0].blamesFaults = known["blames-faults"] == true
+      anomaly.examples[0].relevantFaults = known["relevant-faults"]?.elements.compactMap(\.integer)
       return anomaly
     }
     // Reruns may have refuted what the messages suggest.

@@ -10,6 +10,8 @@ final class CauseFinding {
   private(set) var cause: FailureCause?
   /// The faults to describe.
   private(set) var named: [Int] = []
+  /// The numbers of the faults that reruns have not shown to be irrelevant; nil if they have cleared none.
+  private(set) var relevantFaults: [Int]?
   /// The start of the deciding fault; nil if that is not known.
   private(set) var start: Instant?
   /// What power losses discarded; nil if the failure needs no fault.
@@ -90,7 +92,7 @@ final class CauseFinding {
     case .unknown: return guess(among: suspects, "It is unknown whether the failure depends on a fault.")
     case .same:
       sentences = ["This failure also occurs without \(search.noun)s\(flags)."]
-      cause = causeWithoutFaults()
+      (cause, relevantFaults) = (causeWithoutFaults(), [])
       return
     case .passes: sentences = ["The failure disappears in a rerun without faults\(flags)."]
     case .other(let failure):
@@ -147,6 +149,7 @@ final class CauseFinding {
       named = (named + [index]).uniqued()
       clause = (text, !disk.isConfirmed)
     }
+    if confirmation == .confirmed { relevantFaults = Set(named + enough.faults).sorted().map { numbers[$0] } }
     sentences.append(Self.sentence(on: confirmation))
     if let race, !race.cause.isConfirmed { sentences.append(race.cause.sentence) }
     let delays: String = race.flatMap { $0.cause.isConfirmed ? " \($0.cause.sentence)" : nil } ?? ""

@@ -63,6 +63,7 @@ final class EventCauses {
       isOfDisk ? [] : disk, finding.sentences,
     ]
     anomaly.examples[0].circumstances = Array(parts.joined())
+    anomaly.examples[0].relevantFaults = finding.relevantFaults
     anomaly.examples[0].messages = (waits.messages + trail.messages + losses.flatMap(\.messages)).uniqued()
     return anomaly
   }

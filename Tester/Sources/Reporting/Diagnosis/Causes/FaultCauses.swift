@@ -63,6 +63,7 @@ struct FaultCauses {
     let isNeeded: Bool? = search.occurs(in: CauseSearch.withoutFaults).map { !$0 }
     if isNeeded == false {
       if !account.losses.isEmpty { account = AnomalyExplanation() }
+      account.relevantFaults = []
       if told.insert(search.signature.name).inserted {
         account.sentences.append(
           "This failure also occurs without faults\(search.citation(of: CauseSearch.withoutFaults)).")
@@ -92,6 +93,7 @@ struct FaultCauses {
             + "\(search.citation(of: RunVariant(faults: search.removable(suspects)))).")
       }
       examineLosses(of: &account, search)
+      if !causes.isEmpty { account.relevantFaults = (causes + found.undecided).uniqued().map { numbers[$0] } }
     }
     account.sentences = sentences(on: causes, scope) + account.sentences
     account.blamesFaults = isNeeded == true || !causes.isEmpty

@@ -61,7 +61,7 @@ extension Results {
         var example = example
         example.circumstances = [raft.deposedLeader(in: example)].compactMap(\.self) + account.sentences
         example.messages = (example.messages + account.messages).uniqued()
-        example.blamesFaults = account.blamesFaults
+        (example.blamesFaults, example.relevantFaults) = (account.blamesFaults, account.relevantFaults)
         return (example, account)
       }
       // Readers stop at the first example.
@@ -300,6 +300,7 @@ struct AnomalyExplanation {
   var isOfOneKey = false
   /// Whether the sentences name faults as a cause.
   var blamesFaults = false
+  var relevantFaults: [Int]?
 
   var isEmpty: Bool { sentences.isEmpty && headline == nil }
 
