@@ -36,6 +36,28 @@ import Testing
     }
   }
 
+  /// Passes on each copy of a value until its hops are used up.
+  private final class BoundedFlood: Handler {
+    private var hasBegun = false
+
+    func receive(_ message: Message, on node: Node) throws(RPCError) {
+      guard message.type == "echo" else { return spread(hops: try message.integer("hops") - 1, on: node) }
+      node.reply(to: message, type: "echo_ok") { $0.field("echo", 1) }
+      if !hasBegun { spread(hops: 7, on: node) }
+      hasBegun = true
+    }
+
+    private func spread(hops: Int, on node: Node) {
+      guard hops > 0 else { return }
+      for peer in node.peers {
+        node.send(to: peer, type: "rumour") {
+          $0.field("value", 7)
+          $0.field("hops", hops)
+        }
+      }
+    }
+  }
+
   /// Logs a line each millisecond.
   private final class Chatterer: Handler {
     func start(on node: Node) { chatter(node) }
@@ -99,6 +121,12 @@ import Testing
     }
     expectNil(failure)
     expectContains(30_000..., run.network.journal.messageCount)
+  }
+
+  @Test func aFloodThatCountsItsHopsIsNoStorm() {
+    let (failure, run) = failure(nodes: 5, limits: ResourceLimits()) { BoundedFlood() }
+    expectNil(failure)
+    expectContains(100_000..., run.network.journal.messageCount)
   }
 
   @Test func bytesInFlightAreBoundedToo() {

@@ -11,11 +11,17 @@ package struct RepeatedMessages {
     var destination: String
     var type: String
     var texts: [String]
+
+    /// Whether it has a number or a list besides its value. That may limit the hops of a flood, which then ends by itself.
+    var mayCountHops: Bool {
+      let numbers: Int = texts.count { $0.first?.isNumber == true || $0.hasPrefix("[") }
+      return numbers > 1 || texts.contains { $0.hasPrefix("{") || $0.hasPrefix("[[") || $0.hasPrefix("[{") }
+    }
   }
 
   private var counts: [Content: Int] = [:]
   private var total: Int = 0
-  /// The copies of the most frequent message that has fields and is no reply.
+  /// The copies of the most frequent message that has fields, is no reply, and has no room for a hop counter.
   package private(set) var mostCopies: Int = 0
 
   package init() {}
@@ -26,7 +32,8 @@ package struct RepeatedMessages {
     )
     let count: Int = counts[content, default: 0] + 1
     (counts[content], total) = (count, total + 1)
-    if message.inReplyTo == nil, !content.texts.isEmpty { mostCopies = max(mostCopies, count) }
+    guard count > mostCopies, message.inReplyTo == nil, !content.texts.isEmpty else { return }
+    if !content.mayCountHops { mostCopies = count }
   }
 
   /// Nil unless nine in ten messages repeat an earlier one.
