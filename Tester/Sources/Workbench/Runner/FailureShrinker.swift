@@ -46,6 +46,8 @@ package struct FailureShrinker {
       didFind(smaller.candidate)
       return true
     }
+    shrinker.originalOperations =
+      original.run.progress.invoked + original.plan.options.skippedOperations.count
     shrinker.hasLoad = target.project?.test.composition.templates.isEmpty != true
     for (interval, number) in zip(original.run.history.faults, original.run.faultNumbers) {
       guard let number, interval.fault == Fault.upgrade || interval.fault == Fault.rollback else { continue }

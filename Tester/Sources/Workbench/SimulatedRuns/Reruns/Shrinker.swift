@@ -14,6 +14,8 @@ package struct Shrinker {
   private var attempts: Int
   /// The operations that all attempts may still have, roughly.
   package var operationBudget: Int = .max
+  /// The operations that the clients of the original run invoked, including those that it skipped.
+  package var originalOperations: Int = .max
   /// Whether Eddy generates any load. A Compose project without test commands has none to shrink.
   package var hasLoad = true
   /// The fault numbers of the run's upgrades and rollbacks.
@@ -39,7 +41,7 @@ package struct Shrinker {
     repeat {
       shrinkSize(&plan)
       isLighter = shrinkLoad(&plan)
-    } while isLighter && attempts > 0
+    } while isLighter && attempts > 0 && !isSmallEnough(plan)
     return plan
   }
 
@@ -73,7 +75,14 @@ package struct Shrinker {
         shrinkOperations(&plan)
       }
       shrinkConditions(&plan)
-    } while Self.size(plan) != before && attempts > 0
+    } while Self.size(plan) != before && attempts > 0 && !isSmallEnough(plan)
+  }
+
+  /// Whether another round could remove too little to be worth its runs.
+  private func isSmallEnough(_ plan: SimulationPlan) -> Bool {
+    let options: TestOptions = plan.options
+    let faults: Int = options.script.count + (options.faults.isEmpty ? 0 : min(2, options.faultLimit))
+    return hasLoad && options.keptOperations <= 2 && options.nodes.count <= 2 && faults <= 1
   }
 
   /// The measures that another round may reduce.
@@ -101,10 +110,8 @@ package struct Shrinker {
       candidate.options.keepsFaults = false
     }
     guard attempts > 0, candidate != plan else { return false }
-    let paced: Int = Int(min(1e9, candidate.options.timeLimit.milliseconds / 1000 * candidate.options.rate))
-    let limit: Int = candidate.options.operationLimit
-    let operations: Int =
-      min(paced, limit) - candidate.options.skippedOperations.count { $0 < min(paced, limit) }
+    let limit: Int = min(candidate.options.pacedOperations, candidate.options.operationLimit)
+    let operations: Int = limit - candidate.options.skippedOperations.count { $0 < limit }
     guard operations <= operationBudget else { return false }
     (attempts, operationBudget) = (attempts - 1, operationBudget - operations)
     guard fails(candidate) else { return false }
@@ -190,21 +197,28 @@ extension Shrinker {
   ///
   /// - Parameter fewEnough: The number of operations for which no other seeds are tried.
   private mutating func shrinkOperations(_ plan: inout SimulationPlan, fewEnough: Int = 0) {
-    let most = Int(min(1e6, plan.options.timeLimit.milliseconds / 1000 * plan.options.rate * 3)) + 1
-    skipOperations(&plan, below: min(plan.options.operationLimit, most), blocks: 64)
-    minimize(&plan, from: 0, to: min(plan.options.operationLimit, most)) { $0.options.operationLimit = $1 }
-    guard plan.options.operationLimit < .max else { return }
-    plan.options.skippedOperations = plan.options.skippedOperations.filter {
-      $0 < plan.options.operationLimit
+    let paced: Int = plan.options.pacedOperations
+    // Numbers that no operation gets would each cost runs that change nothing.
+    let likely: Int = plan == plan.withoutFaults ? min(paced, originalOperations) : paced
+    if likely < plan.options.operationLimit { _ = attempt(&plan) { $0.options.limitOperations(to: likely) } }
+    let most: Int = min(plan.options.operationLimit, 3 * paced + 1)
+    let hasTriedEach: Bool = skipOperations(&plan, below: most, blocks: 64)
+    let end: Int = (0..<most).last { !plan.options.skippedOperations.contains($0) }.map { $0 + 1 } ?? 0
+    let isDone: Bool =
+      hasTriedEach
+      && (end == plan.options.operationLimit || attempt(&plan) { $0.options.limitOperations(to: end) })
+    if !isDone {
+      minimize(&plan, from: 0, to: most) { $0.options.limitOperations(to: $1) }
+      guard plan.options.operationLimit < .max else { return }
+      skipOperations(&plan, below: plan.options.operationLimit, blocks: .max)
     }
-    skipOperations(&plan, below: plan.options.operationLimit, blocks: .max)
-    if plan.options.operationLimit - plan.options.skippedOperations.count > fewEnough { drawFewer(&plan) }
+    if plan.options.keptOperations > fewEnough { drawFewer(&plan) }
   }
 
   /// Tries far fewer operations with one of the next seeds. The operations that remain may all be needed for
   /// the timing alone: without any of them, messages draw other latencies.
   private mutating func drawFewer(_ plan: inout SimulationPlan) {
-    let left = plan.options.operationLimit - plan.options.skippedOperations.count
+    let left = plan.options.keptOperations
     var count = 2
     while 2 * count <= left {
       for step in 1...(2 * Self.seedsTried) {
@@ -219,8 +233,10 @@ extension Shrinker {
     }
   }
 
-  /// Skips blocks of decreasing size, while the remaining operations make at most `blocks` of them.
-  private mutating func skipOperations(_ plan: inout SimulationPlan, below limit: Int, blocks: Int) {
+  /// Skips blocks of decreasing size, while the remaining operations make at most `blocks` of them. Returns whether it has
+  /// come down to single operations.
+  @discardableResult
+  private mutating func skipOperations(_ plan: inout SimulationPlan, below limit: Int, blocks: Int) -> Bool {
     var block = max(1, limit / 2)
     while (limit - plan.options.skippedOperations.count) / block <= blocks {
       for start in stride(from: 0, to: limit, by: block) {
@@ -228,9 +244,10 @@ extension Shrinker {
         if skipped.isSubset(of: plan.options.skippedOperations) { continue }
         _ = attempt(&plan) { $0.options.skippedOperations.formUnion(skipped) }
       }
-      if block == 1 { break }
+      if block == 1 { return true }
       block /= 2
     }
+    return false
   }
 
   /// Shrinks the time limit, the rate, and the keys and transactions. This comes last, when runs have few
@@ -242,7 +259,10 @@ extension Shrinker {
     let before = plan
     let tenths = Int((plan.options.timeLimit.milliseconds / 100).rounded(.up))
     minimize(&plan, from: 1, to: tenths) { $0.options.timeLimit = .milliseconds(100 * $1) }
-    for rate in [1.0, 2, 5, 10, 20, 50, 100] where hasLoad && rate < plan.options.rate {
+    // At a lower rate than this, the last operations would hardly begin in time.
+    let count: Int = min(plan.options.operationLimit, plan.options.pacedOperations)
+    let lowest: Double = Double(count) / max(0.1, plan.options.timeLimit.milliseconds / 1000) / 3
+    for rate in [1.0, 2, 5, 10, 20, 50, 100] where hasLoad && rate >= lowest && rate < plan.options.rate {
       if attempt(&plan, { $0.options.rate = rate }) { break }
     }
     if PlanOption.keyCount.matters(to: plan) {
@@ -293,5 +313,16 @@ extension Shrinker {
     } else {
       plan.options.topology = .grid
     }
+  }
+}
+
+extension TestOptions {
+  /// The operations that the rate leads to on average.
+  fileprivate var pacedOperations: Int { Int(min(1e6, timeLimit.milliseconds / 1000 * rate).rounded(.up)) }
+  fileprivate var keptOperations: Int { operationLimit - skippedOperations.count }
+
+  fileprivate mutating func limitOperations(to limit: Int) {
+    operationLimit = limit
+    skippedOperations = skippedOperations.filter { $0 < limit }
   }
 }
