@@ -112,6 +112,21 @@ import Testing
     expectContains(run.text, "reproducible: yes")
   }
 
+  @Test func aLoopThatStartsThreadsPaysForThem() throws {
+    let source = """
+      import _thread, time
+      start, done = time.monotonic(), _thread.allocate_lock()
+      for count in range(6_000):
+          done.acquire()
+          _thread.start_new_thread(done.release, ())
+          if time.monotonic() > start + 0.01: break
+      else: raise SystemExit("no time has passed")
+      """
+    let run = try folder(["churn.py": source]).eddy(
+      "simulate --run 'python3 -IS churn.py' --as-given --no-reruns")
+    expectEqual(run.code, 0, "\(run.text)")
+  }
+
   @Test(arguments: [("echo one", true), ("true & true & wait", false)])
   func aSweepInWhichNothingVariedSaysSo(command: String, isSaid: Bool) throws {
     let run = try folder([:]).eddy("simulate --run '\(command)' --swarm --seeds 1..3")

@@ -12,6 +12,8 @@ package struct CPUBudget {
   package static let allowance = Duration.milliseconds(200)
   /// The nanoseconds of what has no row in ``SyscallTraits``.
   package static let threadSwitchCost = 3_000
+  /// Includes the thread's end.
+  package static let threadCost: Int = 40_000
   package static let forkCost = 200_000
   package static let execCost = 500_000
   /// A spin wait uses up a time slice.

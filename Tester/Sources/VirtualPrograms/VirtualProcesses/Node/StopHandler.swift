@@ -184,6 +184,7 @@ final class StopHandler: SyscallHandler {
       }
       return decide(call, by: thread, isPreempted: isPreempted)
     case .cloned(let id) where kernel.isCreatingThread(thread):
+      scheduler.charge(CPUBudget.threadCost)
       hookLocks(of: thread.process)
       if thread.process.threads.count == 1 { eddy_hide_counter_from_java(thread.process.id) }
       start(table.addThread(id: id, createdBy: thread), createdBy: thread)
