@@ -164,6 +164,23 @@ extension SuiteSweepTests {
       expectContains(text, "hides its exit code")
     }
 
+    @Test(.needsNamespaces, .needs("python3"), arguments: ["| cat", "; true"])
+    func aFailedTestCountsWhateverTheExitCode(rest: String) throws {
+      let project = try suite.makeProject()
+      try project.write(
+        "p/test_note.py",
+        """
+        import subprocess, unittest
+        class Note(unittest.TestCase):
+            def test_note(self): self.assertEqual(subprocess.call(["python3", "-S", "/p/app.py", "tests"]), 0)
+        unittest.main()
+        """)
+      let command = "simulate --suite 'tests: python3 -S /p/test_note.py \(rest)' --jobs 1 --until-failure"
+      let (code, text) = try project.eddy("\(command) --no-reruns")
+      expectEqual(code, 1, "\(text)")
+      expectContains(text, "wrong-answer")
+    }
+
     @Test(.needsNamespaces) func debugSaysThatNoCommandRunsAfterTheSuite() throws {
       let project = try ProjectFolder(services: "db: {command: sleep 999}")
       _ = try project.eddy("simulate --suite true --seed 0")

@@ -135,14 +135,12 @@ final class TestCommands: ProjectPart {
   private func noteTests(of index: Int) {
     var command: CommandRun = run.testRecord.commands[index]
     command.tests = hosts.testOutcome(of: .command(index), on: command.node)
-    // The rules of `--suite` decide what a pass means.
-    if command.pass == nil {
-      command.failIfTestsFailed()
-      if abandoned.contains(index), command.ending == .killed,
-        command.tests.failure ?? command.tests.openFailure != nil
-      {
-        command.ending = .failed("reported a failed test, and was still running", code: 1)
-      }
+    command.failIfTestsFailed()
+    // The rules of `--suite` decide what a pass without an end means.
+    if command.pass == nil, abandoned.contains(index), command.ending == .killed,
+      command.tests.failure ?? command.tests.openFailure != nil
+    {
+      command.ending = .failed("reported a failed test, and was still running", code: 1)
     }
     run.testRecord.commands[index] = command
   }
