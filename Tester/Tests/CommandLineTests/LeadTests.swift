@@ -50,6 +50,40 @@ import Testing
     expectLacks(text, "No node forwarded")
   }
 
+  @Test func aSumThatIsTooLowIsNotBlamedOnARepeatedRequest() throws {
+    let folder = try counter()
+    // It sends each add to its peer twice, but the peer ignores both copies.
+    try folder.write(
+      "node.py",
+      """
+      #!/usr/bin/python3 -S
+      import json, sys, time
+      total, adds = 0, {}
+      def send(node, body): print(json.dumps({"src": me, "dest": node, "body": body}), flush=True)
+      def reply(to, **fields):
+          send(to["src"], {"type": to["body"]["type"] + "_ok", "in_reply_to": to["body"]["msg_id"], **fields})
+      for message in map(json.loads, sys.stdin):
+          me, body = message["dest"], message["body"]
+          if body["type"] == "add":
+              total += body["delta"]
+              for _ in range(2):
+                  adds[len(adds)] = message
+                  send("n1" if me == "n0" else "n0", {"type": "copy", "delta": body["delta"], "msg_id": len(adds) - 1})
+                  time.sleep(0.005)
+          elif body["type"] == "copy_ok":
+              if body["in_reply_to"] % 2: reply(adds[body["in_reply_to"]])
+          elif body["type"] == "read": reply(message, value=total)
+          else: reply(message)
+
+      """)
+    try folder.shell("chmod +x node.py")
+    let text = try folder.eddy(
+      "simulate -w g-counter --bin ./node.py --node-count 2 --time-limit 2 --latency 20 --seed 1"
+    ).text
+    expectContains(text, "too low")
+    expectLacks(text, "repeated a request")
+  }
+
   @Test func aRunWithoutOperationsCanBeShrunk() throws {
     let run = try counter().eddy(
       "simulate -w echo --bin /bin/false --node-count 1 --rate 0 --seed 1 --shrink")

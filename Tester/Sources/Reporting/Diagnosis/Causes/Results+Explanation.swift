@@ -194,6 +194,13 @@ private struct Explainer {
     return excess > 0 && amounts.allSatisfy { $0 >= 0 } ? excess : nil
   }
 
+  /// Whether a final read of a counter that only grows is below the sum of the acknowledged adds.
+  private func lacksAdds(_ read: Int) -> Bool {
+    let amounts: [Int] = recording.history.entries(of: "add", .ok).map { $0.value?.integer ?? 0 }
+    return amounts.allSatisfy { $0 >= 0 }
+      && recording.history[read].value?.integer ?? 0 < amounts.reduce(0, &+)
+  }
+
   /// Adds a call that a node was waiting for when it was given a value that it never passed on.
   private mutating func tellPendingCall(during add: Int, to account: inout AnomalyExplanation) {
     let add = recording.history[add]
@@ -224,7 +231,9 @@ private struct Explainer {
     guard isSum ? isSumExplained == nil : hasFailure || category == .duplicated else { return nil }
     let timeouts = MistakenTimeouts(recording, calls)
     var account = timeouts.falseFailure(among: cited)
-    if account.isEmpty, isSum || category == .duplicated {
+    // A repeated add cannot make a sum too low.
+    let isTooLow: Bool = category == .wrongSum && cited.first.map(lacksAdds) == true
+    if account.isEmpty, isSum && !isTooLow || category == .duplicated {
       account = timeouts.repetition(among: isSum ? history.entries(of: "add", .ok).map(\.index) : cited)
     }
     if account.isEmpty, category == .wrongSum, let read = cited.first, let node = history[read].node,
