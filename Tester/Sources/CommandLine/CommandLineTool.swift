@@ -151,7 +151,7 @@ struct EddyCommand: ParsableCommand {
       injects crashes, network partitions and power losses, checks the results, and explains each failure.
 
       A test exits with one of these codes:
-        0    Valid: all checks ran and passed
+        0    Valid: the checks passed, and the requested faults were tested
         1    Invalid: a check failed
         2    Unknown: a check could not decide, or a requested fault never happened
         254  usage error

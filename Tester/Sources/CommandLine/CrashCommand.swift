@@ -67,7 +67,8 @@ final class CrashCommand: ParsableCommand {
 
   @Option(
     help: ArgumentHelp(
-      "Set an environment variable for the commands. Can be repeated.", valueName: "name=value"))
+      "Set an environment variable for the commands. A name alone copies your value. Can be repeated.",
+      valueName: "name=value"))
   private var env: [String] = []
 
   @Option(

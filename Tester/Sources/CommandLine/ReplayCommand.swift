@@ -9,7 +9,8 @@ struct ReplayCommand: ParsableCommand {
     discussion: """
       The replay uses the project's current files, so you can add logging or try a fix. Eddy reports whether \
       it matches the stored run, and which inputs have changed. The replay is stored as a new run, and its \
-      verdict sets the exit code. A passing replay that diverges with unchanged inputs is Unknown.
+      verdict sets the exit code, even for a known failure. A passing replay that diverges with unchanged inputs \
+      is Unknown. Replays with --exec, and those of an interrupted run, are not compared.
 
         eddy replay
         eddy replay ~/Downloads/store/latest --directory ~/src/shop

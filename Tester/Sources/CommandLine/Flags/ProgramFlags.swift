@@ -18,9 +18,9 @@ final class ProgramFlags: ParsableArguments {
   @Option(
     help: ArgumentHelp(
       """
-      Set an environment variable for the programs. A name alone copies your value. A command on the host \
-      inherits your variables, and --bin only PATH, HOME, USER, TZ and those of runtimes, such as PYTHONPATH. \
-      Can be repeated.
+      Set an environment variable for all programs and services. A name alone copies your value. Can be repeated. \
+      A command on the host inherits your variables, except those of a terminal or CI job. --bin and services \
+      without an image inherit only PATH, HOME, USER, TZ and those of runtimes, such as PYTHONPATH.
       """, valueName: "name=value"))
   var env: [String] = []
 

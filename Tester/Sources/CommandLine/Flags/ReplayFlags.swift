@@ -9,8 +9,8 @@ struct ReplayFlags: ParsableArguments {
     name: [.customShort("C"), .long],
     help: ArgumentHelp(
       """
-      The project's directory, in which the run was started. By default, Eddy tries the directories above the run, the \
-      run's original working directory, and the current directory.
+      The project's directory, in which the run was started. By default, Eddy tries the run's original working \
+      directory, the directories above the run, and the current directory. If the run has moved, those above it come first.
       """, valueName: "directory"),
     transform: FlagValue.path)
   var directory: String?

@@ -35,7 +35,7 @@ struct HelpTopic {
   }
 
   static let ofSubcommands = [
-    HelpTopic("Run tests", common: "simulate test check"),
+    HelpTopic("Run tests", common: "simulate test crash check"),
     HelpTopic("Inspect results", common: "open diagram compare summary"),
     HelpTopic("Debug a failure", common: "logs replay debug"),
     HelpTopic("Learn and teach", common: "new challenge grade"),

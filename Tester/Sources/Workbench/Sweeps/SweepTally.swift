@@ -121,7 +121,7 @@ struct SweepTally {
     let seeds: Set<UInt64> = Set(sites.filter(\.isState).map(\.seed))
     let open: [SweepFinding] = findings.filter { $0.kind.isUnknown && seeds.contains($0.seed) }
     guard let first = open.min(by: { $0.seed < $1.seed }) else { return nil }
-    return "\(open.count.counted("crash state")) remained undecided. In seed \(first.seed), \(first.text)"
+    return "\(open.count.counted("crash state")) got no verdict. In seed \(first.seed), \(first.text)"
   }
 
   /// The gap of a sweep in which a known failure has ended every run of a driver.

@@ -66,11 +66,12 @@ extension Replay {
   /// The gap in the evidence of a replay that passes, but is another run although no input has changed. Nil for other replays.
   func gap(in outcome: SimulationOutcome, _ target: Target) -> Evidence.Item? {
     guard let inputs, inputs.interrupted == nil, !addsCommands(to: outcome.plan), outcome.passes,
-      !matches(outcome),
-      differences(in: target, outcome).inputs.isEmpty
+      !matches(outcome), case let found = differences(in: target, outcome), found.inputs.isEmpty
     else { return nil }
+    let reason: String =
+      found.host.isEmpty ? "although no input is known to have changed" : "in another environment"
     let text: String =
-      "the replay passed, but diverged from the stored run although no input is known to have changed. "
+      "the replay passed, but diverged from the stored run \(reason). "
       + "Replay it on a machine like the original one, or run more seeds here."
     return Evidence.Item(.input, "replay", count: 0, need: .everyRun, gap: text)
   }
