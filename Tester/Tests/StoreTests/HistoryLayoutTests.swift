@@ -41,6 +41,14 @@ import Testing
     return (result.validity, (run.warnings + [result.reason ?? ""]).joined(separator: "\n"))
   }
 
+  @Test(arguments: [("0,1", Validity.valid), ("4,5", .invalid)])
+  func aRequestLogMayNameAMethodAndAMissingKey(times: String, expected: Validity) throws {
+    let log = "worker,method,key,value,status,start,end\nw1,PUT,x,1,ok,2,3\nw2,GET,x,,not_found,\(times)\n"
+    let (validity, text) = try check([log + "w1,GET,x,1,ok,6,7\n"], "lin-kv")
+    expectEqual(validity, expected, "\(text)")
+    expectLacks(text, "worker")
+  }
+
   // MARK: Layouts
 
   private func records(of calls: [Call], _ shape: Shape, _ clock: Clock) -> [(Int, Call, Record)] {

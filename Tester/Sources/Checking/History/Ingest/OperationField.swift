@@ -19,6 +19,8 @@ enum OperationField: String {
   case clientID = "clientid"
   /// What request logs call `f` and `type`.
   case op, status
+  /// They stand for `f` and `process` only in a line that has no other field for those.
+  case method, worker
   /// Whether the call has succeeded, and another name for `output`.
   case success, result
 
@@ -33,7 +35,7 @@ enum OperationField: String {
   private static let aliases: [String: OperationField] = {
     var aliases: [String: OperationField] = [
       "startedat": .start, "endedat": .end, "finishedat": .end, "clientid": .clientID, "operation": .op,
-      "function": .op, "outcome": .status,
+      "function": .op, "outcome": .status, "workerid": .worker,
     ]
     for suffix in ["time", "timestamp", "ts", "ms", "us", "ns"] {
       aliases["start" + suffix] = .start
@@ -71,6 +73,7 @@ enum OperationField: String {
   static func describeCall(_ fields: [OperationField?]) -> Bool {
     func has(_ some: OperationField...) -> Bool { some.contains { fields.contains($0) } }
     return (has(.start) || has(.call) && has(.return))
-      && (has(.function, .op) || has(.value, .input) && has(.type, .status, .process, .clientID))
+      && (has(.function, .op) || has(.method) && has(.key)
+        || has(.value, .input) && has(.type, .status, .process, .clientID))
   }
 }

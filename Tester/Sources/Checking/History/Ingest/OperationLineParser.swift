@@ -146,8 +146,10 @@ extension OperationLineParser {
     {
       line.error = nil
     }
-    if line.function == nil, let op = take(.op) { line.function = try name(op.value, at: op.index) }
-    if line.process == nil, let client = take(.clientID) ?? take(.client) {
+    if line.function == nil, let op = take(.op) ?? take(.method) {
+      line.function = try name(op.value, at: op.index)
+    }
+    if line.process == nil, let client = take(.clientID) ?? take(.client) ?? take(.worker) {
       line.process = try name(client.value, at: client.index)
       line.client = nil
     }
@@ -161,7 +163,7 @@ extension OperationLineParser {
     if line.function == nil, line.value == nil { try readStructures(into: &line) }
     let outcome = take(.type) ?? take(.status) ?? take(.success)
     if let outcome, let word = given(outcome.value) {
-      line.kind = try kind(ofCall: word, at: outcome.index)
+      line.kind = Self.findsNothing(line, word) ? .ok : try kind(ofCall: word, at: outcome.index)
       // A "result" may itself be the outcome, or describe it, as "not found" does.
       if line.start != nil, line.output == nil, let index = index(of: .result),
         case let result = JSONText(validated: fields.bytes(index)), !result.isString,
@@ -177,6 +179,12 @@ extension OperationLineParser {
       try rejectOutcome(among: line.unknownFields)
       line.kind = .ok
     }
+  }
+
+  /// Whether a read has the outcome `not_found`, and so has succeeded in returning null.
+  private static func findsNothing(_ line: ParsedLine, _ outcome: JSONText) -> Bool {
+    outcome.bytes.count > 8 && outcome.name.lowercased().filter(\.isLetter) == "notfound"
+      && CallRecord.onlyReturns(line) && line.value?.isNull != false && line.output?.isNull != false
   }
 
   private func kind(ofCall word: JSONText, at index: Int) throws(MalformedEntry) -> Operation.Kind {
