@@ -205,8 +205,9 @@ struct ChallengeCommand: ParsableCommand {
     console.report(String(table.text.dropLast()))
     let raft = RaftProgress(store: store)
     console.report("\n\(raft.table)\n")
-    let unsolved = [table.rows.first { !$0.isSolved }?.challenge.word, raft.firstUnsolved?.name].compactMap(
-      \.self)
+    // Someone who has skipped the first challenges goes on after those that are solved.
+    let rows = Array(table.rows.drop { !$0.isSolved }) + table.rows
+    let unsolved = [rows.first { !$0.isSolved }?.challenge.word, raft.firstUnsolved?.name].compactMap(\.self)
     guard let next = raft.isStarted ? unsolved.last : unsolved.first else { return }
     console.report("Next: eddy challenge \(next) --bin ./node.py")
   }

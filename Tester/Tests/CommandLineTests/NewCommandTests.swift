@@ -42,7 +42,7 @@ import Testing
       let files = try require(NodeTemplate(challenge.word, in: language)).files
       expectContains(files[0].text, "Request: {")
       expectLacks(files[0].text, "echo")
-      expectAny(files) { $0.text.contains("${2:-\(challenge.word)}") }
+      expectAny(files) { $0.text.contains("challenge=\(challenge.word)\n") }
     }
   }
 

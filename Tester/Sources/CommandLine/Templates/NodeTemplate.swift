@@ -50,10 +50,14 @@ struct NodeTemplate {
     return """
       #!/bin/sh
       # Runs a challenge in virtual time, and exits with code 0 if the node solves it.
-      # Usage: ./test.sh [FIRST..LAST [CHALLENGE]]
+      # Usage: ./test.sh [FIRST..LAST] [CHALLENGE]
       set -e
       cd "$(dirname "$0")"
-      \(build)exec eddy challenge "${2:-\(challenge.word)}" --bin ./\(language.program) --simulate --seeds "${1:-1..10}"
+      seeds=1..10 challenge=\(challenge.word)
+      for word; do
+        case $word in *..*) seeds=$word ;; *) challenge=$word ;; esac
+      done
+      \(build)exec eddy challenge "$challenge" --bin ./\(language.program) --simulate --seeds "$seeds"
 
       """
   }
@@ -87,7 +91,8 @@ struct NodeTemplate {
 
   private static let pythonInstructions: String = """
 
-    To talk to other nodes, use `send` and `call` of `maelstrom.py`. After `init`, `maelstrom.node_id` is this node's
+    `maelstrom.send("n1", {"type": "gossip", "value": 7})` sends a message to another node, and
+    `maelstrom.call("n1", "gossip", value=7)` also waits for the reply. After `init`, `maelstrom.node_id` is this node's
     name, and `maelstrom.node_ids` lists all nodes. Eddy's manual has a tutorial in docs/tutorials/maelstrom.
 
     """

@@ -154,7 +154,7 @@ struct FileRule {
     ]
     let advice: String =
       file.isReplaced && left != nil
-      ? "" : "\nTo keep it, write a new file, fsync that, and rename it over the old one."
+      ? "" : "\nTo keep it, write a new file, flush and fsync that, and rename it over the old one."
     return "The crash destroyed `\(shown)`.\(rest)".quoting(lines)
       + advice + "\nIf this file may be lost, add --ignore \(shown.shellQuoted)."
   }
