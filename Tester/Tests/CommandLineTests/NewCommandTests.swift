@@ -35,6 +35,11 @@ import Testing
     expectContains(tested.text, isSolved ? "Challenge 1 is solved" : "topology is not implemented")
   }
 
+  @Test(.needsPtrace) func theScriptTakesAChallengeWithoutSeeds() throws {
+    _ = try new("echo")
+    try expectContains(test("2").text, "workload unique-ids")
+  }
+
   @Test(arguments: ["python", "go", "rust", "ruby", "js"])
   func eachChallengeHasHandlersToFillIn(name: String) throws {
     let language = try require(TemplateLanguage(argument: name))
@@ -42,7 +47,7 @@ import Testing
       let files = try require(NodeTemplate(challenge.word, in: language)).files
       expectContains(files[0].text, "Request: {")
       expectLacks(files[0].text, "echo")
-      expectAny(files) { $0.text.contains("challenge=\(challenge.word)\n") }
+      expectAny(files) { $0.text.contains("${2:-\(challenge.word)}") }
     }
   }
 

@@ -49,6 +49,17 @@ import Testing
     expectLacks(text, "worker")
   }
 
+  @Test func anAccessLogHasNoOperationsAndAMissingKeyNoResult() throws {
+    let lines = """
+      {'op': 'put', 'key': 'x', 'value': 1, 'status': 'ok', 'start': 3, 'end': 4}
+      {'op': 'get', 'key': 'x', 'value': 1, 'status': 'ok', 'start': 5, 'end': 6}
+      {'op': 'get', 'key': 'x', 'status': 'not_found', 'result': 404, 'start': 1, 'end': 2}
+      {'level': 'info', 'msg': 'request', 'method': 'GET', 'key': 'x', 'status': 'ok', 'start': 7, 'end': 8}
+      """
+    let (validity, text) = try check([lines], "lin-kv")
+    expectEqual(validity, .valid, "\(text)")
+  }
+
   // MARK: Layouts
 
   private func records(of calls: [Call], _ shape: Shape, _ clock: Clock) -> [(Int, Call, Record)] {

@@ -53,11 +53,8 @@ struct NodeTemplate {
       # Usage: ./test.sh [FIRST..LAST] [CHALLENGE]
       set -e
       cd "$(dirname "$0")"
-      seeds=1..10 challenge=\(challenge.word)
-      for word; do
-        case $word in *..*) seeds=$word ;; *) challenge=$word ;; esac
-      done
-      \(build)exec eddy challenge "$challenge" --bin ./\(language.program) --simulate --seeds "$seeds"
+      case $#:$1 in 1:*..*) ;; 1:*) set -- 1..10 "$1" ;; esac
+      \(build)exec eddy challenge "${2:-\(challenge.word)}" --bin ./\(language.program) --simulate --seeds "${1:-1..10}"
 
       """
   }

@@ -58,7 +58,7 @@ struct CSVCells {
 
   private func isWrite(_ cells: [[UInt8]]) -> Bool {
     zip(header.fields, cells).contains { field, cell in
-      (field == .function || field == .op)
+      [.function, .op, .method].contains(field)
         && Self.writes.contains(String(decoding: CSVHeader.trimmed(cell), as: UTF8.self).lowercased())
     }
   }

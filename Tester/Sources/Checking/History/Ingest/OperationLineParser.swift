@@ -162,8 +162,10 @@ extension OperationLineParser {
     }
     if line.function == nil, line.value == nil { try readStructures(into: &line) }
     let outcome = take(.type) ?? take(.status) ?? take(.success)
-    if let outcome, let word = given(outcome.value) {
-      line.kind = Self.findsNothing(line, word) ? .ok : try kind(ofCall: word, at: outcome.index)
+    if let outcome, Self.findsNothing(line, outcome.value) {
+      line.kind = .ok
+    } else if let outcome, let word = given(outcome.value) {
+      line.kind = try kind(ofCall: word, at: outcome.index)
       // A "result" may itself be the outcome, or describe it, as "not found" does.
       if line.start != nil, line.output == nil, let index = index(of: .result),
         case let result = JSONText(validated: fields.bytes(index)), !result.isString,
@@ -184,7 +186,8 @@ extension OperationLineParser {
   /// Whether a read has the outcome `not_found`, and so has succeeded in returning null.
   private static func findsNothing(_ line: ParsedLine, _ outcome: JSONText) -> Bool {
     outcome.bytes.count > 8 && outcome.name.lowercased().filter(\.isLetter) == "notfound"
-      && CallRecord.onlyReturns(line) && line.value?.isNull != false && line.output?.isNull != false
+      && ["read", "get"].contains(line.function?.name.lowercased()) && line.value?.isNull != false
+      && line.output?.isNull != false
   }
 
   private func kind(ofCall word: JSONText, at index: Int) throws(MalformedEntry) -> Operation.Kind {

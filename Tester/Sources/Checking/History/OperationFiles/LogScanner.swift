@@ -192,8 +192,9 @@ extension LogScanner {
     if !isInObject, case let known = names.map({ OperationField(name: $0) }),
       OperationField.describeCall(known)
     {
-      // A server may log the start and the end of its own work.
-      return known.contains { [.key, .value, .input, .output].contains($0) }
+      // A server may log the start and the end of its own work, or the method and the key of a request.
+      let hasKey: Bool = known.contains(.key) && (known.contains(.function) || known.contains(.op))
+      return hasKey || known.contains { [.value, .input, .output].contains($0) }
         || known.contains(.function) && type != nil || !Self.namesOfLoggers.contains(where: names.contains)
     }
     guard let kind = type.flatMap(Operation.Kind.init) else {
