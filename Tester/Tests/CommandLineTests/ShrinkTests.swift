@@ -74,5 +74,6 @@ import Testing
     let plan = FailureShrinker(original, of: target, trials: trials).shrink { _ in }
     expectNotEqual(plan, original.plan)
     expectEqual(commands.count, Set(commands).count)
+    expectAtMost(commands.count, 45)
   }
 }
