@@ -178,10 +178,13 @@ class Diagram {
       this.surface.rectangles(boxes, { fill: colour, opacity: (isCrowd ? 0.8 : 0.3) * opacity });
       if (!isCrowd) this.surface.rectangles(boxes, { stroke: colour, width: 1.4, opacity });
     }
-    // Operations that prove an anomaly stand out, and the wrong answer is red.
+    // Operations that prove an anomaly stand out. The wrong answer is red, and so are those of other examples.
+    const answers = new Set(run.stories.filter(({ blame }) => blame !== undefined).map(({ answer }) => answer));
     for (const { x, y, width, height, opacity, operation } of this.boxes) {
-      if (!scene.filter.proves(run.operations[operation])) continue;
-      const style = scene.filter.blameOf(operation) === undefined ? { stroke: palette.ink } : { stroke: palette.fail, fill: palette.fail };
+      const isProof = scene.filter.proves(run.operations[operation]);
+      if (!isProof && !answers.has(operation)) continue;
+      const isRight = isProof && scene.filter.blameOf(operation) === undefined;
+      const style = isRight ? { stroke: palette.ink } : { stroke: palette.fail, fill: palette.fail };
       this.surface.rectangle(x, y, width, height, { ...style, width: 2.5, opacity });
     }
     const selected = this.boxes.find((box) => box.isSelected);

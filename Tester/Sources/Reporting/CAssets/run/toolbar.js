@@ -66,7 +66,7 @@ const group = (name, choices) => element("fieldset", {}, element("legend", {}, n
 
 function nameOfStory({ name, entry, value, failure, moment, time }) {
   if (failure !== undefined || moment !== undefined) return visible(`${shortened(name, 40)} at ${seconds(time)}`);
-  return visible(shortened(`${name}: ${value ?? `operation ${entry}`}`, 40));
+  return visible(shortened(`${name}: ${value === undefined ? `operation ${entry}` : `value ${value}`}`, 40));
 }
 
 const KEYS = [
