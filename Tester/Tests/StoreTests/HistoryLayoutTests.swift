@@ -49,15 +49,21 @@ import Testing
     expectLacks(text, "worker")
   }
 
-  @Test func anAccessLogHasNoOperationsAndAMissingKeyNoResult() throws {
+  @Test func anAccessLogHasNoOperations() throws {
     let lines = """
       {'op': 'put', 'key': 'x', 'value': 1, 'status': 'ok', 'start': 3, 'end': 4}
       {'op': 'get', 'key': 'x', 'value': 1, 'status': 'ok', 'start': 5, 'end': 6}
-      {'op': 'get', 'key': 'x', 'status': 'not_found', 'result': 404, 'start': 1, 'end': 2}
       {'level': 'info', 'msg': 'request', 'method': 'GET', 'key': 'x', 'status': 'ok', 'start': 7, 'end': 8}
       """
     let (validity, text) = try check([lines], "lin-kv")
     expectEqual(validity, .valid, "\(text)")
+  }
+
+  @Test func theResultOfAReadThatFoundNothingIsNotItsValue() throws {
+    let line = "{'op': 'get', 'key': 'x', 'status': 'not_found', 'result': 404, 'start': 1, 'end': 2}"
+    let (validity, text) = try check([line], "lin-kv")
+    expectEqual(validity, .unknown, "\(text)")
+    expectContains(text, "do not read the field \"result\"")
   }
 
   // MARK: Layouts
