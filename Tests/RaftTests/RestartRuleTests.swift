@@ -65,7 +65,7 @@ import Testing
     expectGreater(sessions[1], sessions[0])
   }
 
-  /// Version 0.5.0 added up the sessions in the log, until their sum exceeded the greatest number.
+  /// The sum of the sessions in a log can exceed the greatest number, so a new session must not be derived from it.
   @Test func aLogWithVastSessionsLeavesRoomForNewCommands() throws {
     let entries = [1 << 60, 1 << 61, 3 << 60].map {
       Entry(term: 1, batch: Batch(origin: 0, session: $0, first: $0, commands: [[1]]))

@@ -119,7 +119,7 @@ import Testing
     expectContains(PlanOption.warnings(on: [.noDisk], in: plan).first?.text, "--no-disk has no effect")
   }
 
-  /// Each scenario has found a bug of version 0.5.0.
+  /// A swarm must reach these rare scenarios, because each can hide a bug of its own.
   @Test(arguments: [
     ("-w lin-kv", "power-loss n[012] 80.6..80.61"), ("-w kafka", "power-loss.* --no-disk"),
     ("-w broadcast", "kill n0 6.1...* --value-size 1000000"),

@@ -143,7 +143,7 @@ import Testing
         Recording(nodes: ["n0"], [op("add", "5", 10...20), op("read", result: "[5]", 30...40)], []).history))
   }
 
-  /// A wrong node may return any number. The fuzzer found a read of 2⁶³ − 1, whose axis ends above it.
+  /// A wrong node may return any number. The axis of a read of 2⁶³ − 1 ends above the greatest integer.
   @Test(arguments: ["9223372036854775807", "-9223372036854775808", "1e99"])
   func aCounterMayBeAnyNumber(read: String) throws {
     let history = Recording(nodes: ["n0"], [op("add", "5", 10...20), op("read", result: read, 30...40)], [])
