@@ -35,6 +35,16 @@ extension KeptDataTests {
       expectEqual(files, ["backup", "changed", "new"].map { "\(directory)/\($0)\n" }.joined())
     }
 
+    @Test func `a directory with a large file can be renamed without root`() throws {
+      let project = try suite.project(mounting: "'./p:/app'")
+      let (code, text) = try project.shell(
+        """
+        touch script; mkdir -p p/old; yes | head -c 200M > p/old/large
+        \(Self.withoutRoot) simulate --no-reruns --run 'app: mv /app/old /app/new' --seed 1
+        """)
+      expectEqual(code, 0, "\(text)")
+    }
+
     @Test func `a command on the host stores only new content, and replays`() throws {
       let project = try ProjectFolder(services: "")
       try project.write(

@@ -97,6 +97,13 @@ void eddy_take_counter(void) {
 
 static void ignore(int signal) { (void)signal; }
 
+void eddy_hold_tick(bool is_held) {
+  sigset_t tick;
+  sigemptyset(&tick);
+  sigaddset(&tick, SIGALRM);
+  pthread_sigmask(is_held ? SIG_BLOCK : SIG_UNBLOCK, &tick, NULL);
+}
+
 int32_t eddy_tick(int32_t milliseconds) {
   static timer_t timer;
   static bool is_made;
@@ -107,10 +114,7 @@ int32_t eddy_tick(int32_t milliseconds) {
   if (sigaction(SIGALRM, &action, NULL) < 0) return -errno;
   if (milliseconds == 0) return 0;
   // For the thread that traces, which may be one that blocks signals: a signal to another one would not end its wait.
-  sigset_t tick;
-  sigemptyset(&tick);
-  sigaddset(&tick, SIGALRM);
-  pthread_sigmask(SIG_UNBLOCK, &tick, NULL);
+  eddy_hold_tick(false);
   struct sigevent event = {.sigev_notify = SIGEV_THREAD_ID, .sigev_signo = SIGALRM};
   event._sigev_un._tid = gettid();
   if (timer_create(CLOCK_MONOTONIC, &event, &timer) < 0) return -errno;

@@ -44,6 +44,9 @@ void eddy_take_counter(void);
 /// Interrupts a waiting `eddy_trace_wait` of this thread every `milliseconds`; 0 ends that.
 int32_t eddy_tick(int32_t milliseconds);
 
+/// Keeps the tick from interrupting this thread, or lets it do so again.
+void eddy_hold_tick(bool is_held);
+
 /// The size of a page of memory.
 enum { EDDY_PAGE_SIZE = 4096 };
 

@@ -66,6 +66,9 @@ extension StopHandler {
         about: "rename \(names[0])")
       return nil
     }
+    // overlayfs copies each file that is renamed, and a signal would abort that.
+    eddy_hold_tick(true)
+    defer { eddy_hold_tick(false) }
     do throws(Errno) {
       try Self.moveToWritableLayer(paths[0])
       try FileSystem.rename(paths[0], to: paths[1])
