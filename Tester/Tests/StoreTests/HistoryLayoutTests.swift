@@ -49,11 +49,46 @@ import Testing
     expectLacks(text, "worker")
   }
 
-  @Test func anAccessLogHasNoOperations() throws {
+  @Test(arguments: ["'level': 'info', 'status': 'ok'", "'path': '/kv/x'", "'status': 200"], 0...2)
+  func anAccessLogHasNoOperations(fields: String, position: Int) throws {
+    var lines = [
+      "{'op': 'put', 'key': 'x', 'value': 1, 'status': 'ok', 'start': 3, 'end': 4}",
+      "{'op': 'get', 'key': 'x', 'value': 1, 'status': 'ok', 'start': 5, 'end': 6}",
+    ]
+    lines.insert("{\(fields), 'method': 'GET', 'key': 'x', 'start': 7, 'end': 8}", at: position)
+    let (validity, text) = try check([lines.joined(separator: "\n")], "lin-kv")
+    expectEqual(validity, .valid, "\(text)")
+  }
+
+  @Test(arguments: ["", "'level': 'info', "], 0...2)
+  func aRequestWithoutAValueCountsInARequestLog(fields: String, position: Int) throws {
+    func verdict(with call: String, read: String) throws -> Validity {
+      var lines = [
+        "'method': 'PUT', 'value': 1, 'status': 'ok', 'start': 1, 'end': 2",
+        "'method': 'GET', 'value': \(read), 'status': 'ok', 'start': 5, 'end': 6",
+      ]
+      lines.insert("\(call), 'start': 3, 'end': 4", at: position)
+      return try check([lines.map { "{\(fields)'key': 'x', \($0)}\n" }.joined()], "lin-kv").validity
+    }
+    try expectEqual(verdict(with: "'method': 'GET', 'status': 'not_found'", read: "1"), .invalid)
+    try expectEqual(verdict(with: "'method': 'DELETE', 'status': 'ok'", read: "null"), .valid)
+  }
+
+  @Test func aFileOfRequestsWithoutValuesIsAmbiguous() throws {
+    let calls = """
+      {'method': 'PUT', 'key': 'x', 'value': 1, 'status': 'ok', 'start': 1, 'end': 2}
+      {'method': 'GET', 'key': 'x', 'value': 1, 'status': 'ok', 'start': 5, 'end': 6}
+      """
+    let miss = "{'method': 'GET', 'key': 'x', 'status': 'not_found', 'start': 3, 'end': 4}"
+    let (validity, text) = try check([calls, miss], "lin-kv")
+    expectEqual(validity, .unknown, "\(text)")
+    expectContains(text, "may be from an access log")
+  }
+
+  @Test func aWorkerThatIsNoNameIsIgnored() throws {
     let lines = """
-      {'op': 'put', 'key': 'x', 'value': 1, 'status': 'ok', 'start': 3, 'end': 4}
-      {'op': 'get', 'key': 'x', 'value': 1, 'status': 'ok', 'start': 5, 'end': 6}
-      {'level': 'info', 'msg': 'request', 'method': 'GET', 'key': 'x', 'status': 'ok', 'start': 7, 'end': 8}
+      {'op': 'put', 'worker': {'id': 1}, 'key': 'x', 'value': 1, 'status': 'ok', 'start': 1, 'end': 2}
+      {'op': 'get', 'worker': {'id': 1}, 'key': 'x', 'value': 1, 'status': 'ok', 'start': 5, 'end': 6}
       """
     let (validity, text) = try check([lines], "lin-kv")
     expectEqual(validity, .valid, "\(text)")

@@ -35,7 +35,7 @@ enum OperationField: String {
   private static let aliases: [String: OperationField] = {
     var aliases: [String: OperationField] = [
       "startedat": .start, "endedat": .end, "finishedat": .end, "clientid": .clientID, "operation": .op,
-      "function": .op, "outcome": .status, "workerid": .worker,
+      "function": .op, "outcome": .status,
     ]
     for suffix in ["time", "timestamp", "ts", "ms", "us", "ns"] {
       aliases["start" + suffix] = .start
@@ -75,5 +75,10 @@ enum OperationField: String {
     return (has(.start) || has(.call) && has(.return))
       && (has(.function, .op) || has(.method) && has(.key)
         || has(.value, .input) && has(.type, .status, .process, .clientID))
+  }
+
+  /// Whether they are the fields of a call that only `method` names.
+  static func describeRequest(_ fields: [OperationField?]) -> Bool {
+    fields.contains(.method) && !fields.contains(.function) && !fields.contains(.op) && describeCall(fields)
   }
 }

@@ -148,8 +148,13 @@ extension OperationLineParser {
     }
     if line.function == nil, let op = take(.op) ?? take(.method) {
       line.function = try name(op.value, at: op.index)
+      line.isNamedByMethod = field(at: op.index) == .method
     }
-    if line.process == nil, let client = take(.clientID) ?? take(.client) ?? take(.worker) {
+    func takeWorker() -> (value: JSONText, index: Int)? {
+      guard let first = index(of: .worker).map({ fields.bytes($0)[0] }) else { return nil }
+      return "{[tf".utf8.contains(first) ? nil : take(.worker)
+    }
+    if line.process == nil, let client = take(.clientID) ?? take(.client) ?? takeWorker() {
       line.process = try name(client.value, at: client.index)
       line.client = nil
     }
@@ -259,6 +264,7 @@ struct ParsedLine {
   var start, end, input, output: JSONText?
   /// Whether a call is of the kind `info` only because it has neither an outcome nor an end.
   var lacksOutcome = false
+  var isNamedByMethod: Bool = false
   var isFinal = false
   var unknownFields: [String] = []
 

@@ -41,6 +41,8 @@ package struct OperationFiles {
   /// By file: whether it continues the previous file.
   private var continues: [Bool] = []
   private var scanner = LogScanner()
+  /// The lines of which the scanner cannot yet say whether they are operations.
+  private var requests: [(json: RawJSON, writer: LineTable.Writer, place: HistorySource.Place)] = []
   private var observations = ObservationLines()
   private var ignoredFields = IgnoredFields()
   /// The beginning of the current line, and its number.
@@ -115,6 +117,7 @@ package struct OperationFiles {
     }
     takeRest(isWhole: false)
     addRows()
+    settleRequests()
     let file: Int = source.files.count - 1
     if !isWhole, truncations.last?.file != file { truncations.append((file, number)) }
     splitLine = scanner.parts.isEmpty ? nil : (source.files.count - 1, number - 1)
@@ -158,7 +161,7 @@ package struct OperationFiles {
     if !isWhole, scanner.isUnfinished, !scanner.findings.contains(where: \.isComplete) {
       return truncations.append((source.files.count - 1, number))
     }
-    if scanner.findings.isEmpty { ignoreLine() }
+    if scanner.findings.isEmpty { ignoreLine(number) }
     let place = HistorySource.Place(file: source.files.count - 1, line: number)
     let writer = LineTable.Writer(stream: source.files.count - 1, container: scanner.container)
     for finding in scanner.findings {
@@ -172,11 +175,29 @@ package struct OperationFiles {
           addUnusable(
             line, because: "the value of \"eddy_operation\" must be a JSON object", by: writer, place)
         }
+      case .request(let json): requests.append((json, writer, place))
       case .unusable(let reason): addUnusable(line, because: reason, by: writer, place)
       case .event(let bytes, let isOfSDK):
         if isOfSDK { hasKnownKeys = true }
         bytes.withUnsafeBytes { _ = observations.add($0, by: EventWriter(node: 0), at: .zero, to: &record) }
       case .part: break
+      }
+    }
+    if !requests.isEmpty, scanner.usesMethod != nil { settleRequests() }
+  }
+
+  private mutating func settleRequests() {
+    let doubt: String =
+      "the line may be from an access log. If it is an operation, rename \"method\" to \"op\""
+    for (json, writer, place) in exchange(&requests, with: []) {
+      json.withUnsafeBytes { line in
+        if scanner.usesMethod == false {
+          ignoreLine(Int(place.line))
+        } else if scanner.usesMethod == true, scanner.parser.load(line) {
+          addLoadedOperation(of: line, isWrapped: false, beside: [], by: writer, place)
+        } else {
+          addUnusable(line, because: doubt, by: writer, place)
+        }
       }
     }
   }
@@ -224,7 +245,7 @@ package struct OperationFiles {
       operationCount += 1
       ignoredFields.add(operation.unknownFields, at: source.text(of: place))
     } else if operation.function == nil {
-      return ignoreLine()
+      return ignoreLine(number)
     }
     table.append(operation, at: timestamp, by: writer, place)
   }
@@ -239,7 +260,7 @@ package struct OperationFiles {
       String(decoding: line.prefix(200), as: UTF8.self), because: reason, by: writer, place)
   }
 
-  private mutating func ignoreLine() {
+  private mutating func ignoreLine(_ number: Int) {
     ignored.count += 1
     if ignored.first.count < 5 { ignored.first.append(number) }
   }
@@ -343,7 +364,7 @@ extension LogScanner.Finding {
   /// Whether it shows that its line was written to the end.
   fileprivate var isComplete: Bool {
     switch self {
-    case .operation, .loadedOperation, .bareOperation: true
+    case .operation, .loadedOperation, .bareOperation, .request: true
     case .event(let bytes, _): bytes.last { $0 > UInt8(ascii: " ") } == UInt8(ascii: "}")
     case .unusable, .part: false
     }
