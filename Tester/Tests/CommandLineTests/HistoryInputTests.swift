@@ -38,7 +38,7 @@ import Testing
     expectContains(valid.text, "1,502 operations checked")
     let invalid = try run("\(command) --check register", register(firstRead: 7))
     expectEqual(invalid.code, 1, "\(invalid.text)")
-    expectContains(invalid.text, "by process alice, invoke at ")
+    expectContains(invalid.text, "by process alice at ")
   }
 
   @Test(arguments: [
@@ -119,7 +119,8 @@ import Testing
   @Test func `the stored run keeps the names and lines`() throws {
     _ = try run("eddy check h --check register", register(firstRead: 7))
     let again = try run("eddy check store/*/2* --initial-value 3", [])
-    expectContains(again.text, "by process alice, invoke at h:3 (operation 2), ok at h:4")
+    expectContains(
+      again.text, "Operation 3 is the `read` by process alice at h:4, invoked at h:3 as operation 2.")
   }
 
   @Test(arguments: ["register", "lin-kv", "kv"]) func `writes alone are not valid`(checker: String) throws {

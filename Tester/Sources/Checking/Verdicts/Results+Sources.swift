@@ -21,15 +21,13 @@ extension Results {
     let cited = entries.filter { history.indices.contains($0) && history.outline(of: $0).isClient }
     let invocations = cited.map(history.invocationIndex).uniqued()
     let sentences = invocations.prefix(sourceLimit).sorted().compactMap { invocation -> String? in
-      let ends = [invocation] + (history.partner(of: invocation).map { [$0] } ?? [])
-      let lines = ends.compactMap { index in
-        history.place(of: index).map {
-          "\(history.outline(of: index).kind.rawValue) at \($0) (operation \(index))"
-        }
+      guard let start = history.place(of: invocation) else { return nil }
+      let call: String = "the `\(history[invocation].function)` by \(history.clientName(of: invocation))"
+      guard let completion = history.partner(of: invocation), let end = history.place(of: completion) else {
+        return "Operation \(invocation) is \(call) at \(start)."
       }
-      guard !lines.isEmpty else { return nil }
-      return
-        "Source: `\(history[invocation].function)` by \(history.clientName(of: invocation)), \(lines.joined(separator: ", "))."
+      return "Operation \(completion) is \(call) at \(end), invoked \(start == end ? "" : "at \(start) ")"
+        + "as operation \(invocation)."
     }
     let hidden = invocations.count - sourceLimit
     return sentences
