@@ -38,10 +38,17 @@ import Testing
 
   /// Passes on each copy of a value until its hops are used up.
   private final class BoundedFlood: Handler {
+    private let body: String
     private var hasBegun = false
 
+    /// - Parameter body: JSON in which a final 0 stands for the hops.
+    init(body: String) { self.body = body }
+
     func receive(_ message: Message, on node: Node) throws(RPCError) {
-      guard message.type == "echo" else { return spread(hops: try message.integer("hops") - 1, on: node) }
+      guard message.type == "echo" else {
+        let digit = try message.raw("body").description.last(where: \.isNumber)
+        return spread(hops: (digit?.wholeNumberValue ?? 0) - 1, on: node)
+      }
       node.reply(to: message, type: "echo_ok") { $0.field("echo", 1) }
       if !hasBegun { spread(hops: 7, on: node) }
       hasBegun = true
@@ -49,12 +56,8 @@ import Testing
 
     private func spread(hops: Int, on node: Node) {
       guard hops > 0 else { return }
-      for peer in node.peers {
-        node.send(to: peer, type: "rumour") {
-          $0.field("value", 7)
-          $0.field("hops", hops)
-        }
-      }
+      guard let json = try? RawJSON(parsing: body.replacing("0", with: "\(hops)")) else { return }
+      for peer in node.peers { node.send(to: peer, type: "rumour") { $0.field("body", json) } }
     }
   }
 
@@ -123,8 +126,9 @@ import Testing
     expectContains(30_000..., run.network.journal.messageCount)
   }
 
-  @Test func aFloodThatCountsItsHopsIsNoStorm() {
-    let (failure, run) = failure(nodes: 5, limits: ResourceLimits()) { BoundedFlood() }
+  @Test(arguments: [#"{"value":7,"hops":0}"#, "[7,0]", #""7:0""#])
+  func aFloodThatCountsItsHopsIsNoStorm(body: String) {
+    let (failure, run) = failure(nodes: 5, limits: ResourceLimits()) { BoundedFlood(body: body) }
     expectNil(failure)
     expectContains(100_000..., run.network.journal.messageCount)
   }

@@ -12,10 +12,10 @@ package struct RepeatedMessages {
     var type: String
     var texts: [String]
 
-    /// Whether it has a number or a list besides its value. That may limit the hops of a flood, which then ends by itself.
+    /// Whether it has a second number, at any depth. That may limit the hops of a flood, which then ends by itself.
     var mayCountHops: Bool {
-      let numbers: Int = texts.count { $0.first?.isNumber == true || $0.hasPrefix("[") }
-      return numbers > 1 || texts.contains { $0.hasPrefix("{") || $0.hasPrefix("[[") || $0.hasPrefix("[{") }
+      let words: [Substring] = texts.flatMap { $0.split { !$0.isLetter && !$0.isNumber } }
+      return words.count { $0.allSatisfy(\.isNumber) } > 1
     }
   }
 
