@@ -1,4 +1,5 @@
 package import EddyCheckers
+import EddyEngine
 package import EddyNode
 import EddyText
 
@@ -11,33 +12,7 @@ package struct RunFigures: Sendable {
   /// Reads the figures from results with Maelstrom's keys, written by Eddy or by Maelstrom.
   package init(results: JSONValue) {
     summary = RunSummary(results)
-    var harmless: Set<String> = ["rarely-ok"]
-    let hasAllReplies = results["liveness"]?["all-replied"] == true
-    if case .object(let functions)? = results["perf"]?["latencies"],
-      functions.allSatisfy({ Self.onlyMissesDeadlines($0.value, hasAllReplies: hasAllReplies) })
-    {
-      harmless.insert("unavailable")
-    }
-    // A node that fails without the delays too can be deadlocked.
-    let isSilent = if case .object? = results["silence"] { true } else { false }
-    let hasRecovered = results["liveness"]?["valid?"] == true && !isSilent
-    let names: [String] = summary.anomalies.map(\.name)
-    mayOnlyBeSlow = !names.isEmpty && harmless.isSuperset(of: names) && hasRecovered
-  }
-
-  /// Whether all failures of a function came late. A quick error, or a request that a quick node never answers, points to a
-  /// race instead.
-  private static func onlyMissesDeadlines(_ latencies: JSONValue, hasAllReplies: Bool) -> Bool {
-    // In milliseconds: ten round trips at the highest drawn latency.
-    let shortestDeadline: Double = 400
-    let slowestSuccess: Double = latencies["ok"]?["quantiles"]?["1"]?.number ?? 0
-    let longestDeadline: Double = hasAllReplies ? .infinity : 10 * slowestSuccess
-    let failures: [JSONValue] = [latencies["fail"], latencies["info"]].compactMap(\.self)
-    return failures.allSatisfy { failure in
-      let quickest: Double = failure["quantiles"]?["0"]?.number ?? 0
-      let slowest: Double = failure["quantiles"]?["1"]?.number ?? .infinity
-      return quickest >= shortestDeadline && slowest <= longestDeadline
-    }
+    mayOnlyBeSlow = Slowness.mayExplain(results)
   }
 
   /// The verdict of all checkers; unknown if the run was not checked.

@@ -20,23 +20,30 @@ extension LeadTests {
       try expectContains(folder.shell(String(command)).text, "3 of 3 final reads returned a wrong sum")
     }
 
-    @Test func aNodeThatFailsRequestsGetsOneSmallRun() throws {
+    @Test(arguments: ["writes > 0", "writes == 2"])
+    func aNodeThatFailsRequestsGetsOneSmallRun(condition: String) throws {
       let folder = try suite.counter()
       try folder.write(
         "node.py",
         """
         #!/usr/bin/python3 -S
         import json, sys
+        data = {}
+        def run(step):
+            if step[0] == "w": data[step[1]] = step[2]
+            return step[:2] + [data.get(step[1])]
         for message in map(json.loads, sys.stdin):
             body = message["body"]
-            reply = {"type": "init_ok"} if body["type"] == "init" else {"type": "txn_ok", "txn": body["txn"]}
-            if any(step[0] == "w" for step in body.get("txn", [])): reply = {"type": "error", "code": 11}
+            writes = sum(step[0] == "w" for step in body.get("txn", []))
+            if body["type"] == "init": reply = {"type": "init_ok"}
+            elif \(condition): reply = {"type": "error", "code": 11}
+            else: reply = {"type": "txn_ok", "txn": list(map(run, body["txn"]))}
             reply["in_reply_to"] = body["msg_id"]
             print(json.dumps({"src": message["dest"], "dest": message["src"], "body": reply}), flush=True)
 
         """)
       try folder.shell("chmod +x node.py")
-      let (code, text) = try folder.eddy("challenge 6b --bin ./node.py --simulate --seeds 1..1")
+      let (code, text) = try folder.eddy("challenge 6a --bin ./node.py --simulate --seeds 1..1")
       expectEqual(code, 1, "\(text)")
       expectEqual(text.ranges(of: "The smallest run found").count, 1, "\(text)")
     }

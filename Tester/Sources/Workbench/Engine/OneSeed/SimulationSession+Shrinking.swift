@@ -59,11 +59,8 @@ extension SimulationSession {
         "For a smaller run: \(ThisProgram.command(words.adding(flags: ["--shrink"])))"
       ])
     }
-    // A node that only fails requests may be too slow for the drawn latency. A run without that follows, and gets the lead.
-    guard
-      request.swarmMode != .timing
-        || results.anomalies.contains(where: { $0.category != .unavailable })
-    else { return nil }
+    // A run without the drawn latency follows, and gets the lead.
+    guard request.swarmMode != .timing || !Slowness.mayExplain(results.json) else { return nil }
     let progress = ShrinkProgress(of: outcome, observer, isQuiet: logs.quiet, printsFinds: false)
     progress.search = interruption
     let plan: SimulationPlan = shrinker(of: outcome, progress).shrinkBriefly(didFind: progress.show)
