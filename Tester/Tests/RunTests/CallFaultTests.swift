@@ -90,6 +90,13 @@ import Testing
     expectEqual(fault.record.effect(on: []), "db was down (killed) after `unlink /log`")
   }
 
+  @Test func aKillOnEnteringACallPrecedesIt() throws {
+    var options = makeOptions([])
+    options.script = [try ScriptedFault(parsing: "on entering unlink in db: kill it for 1..2")]
+    try expectEqual(
+      require(faults(options)[0]).record.effect(on: []), "db was down (killed) before `unlink /log`")
+  }
+
   @Test(arguments: ["stall db 1..2", "on restart: stall it", "on log: stall db", "on send in web: kill it"])
   func aRuleThatCannotWorkIsRejected(text: String) throws {
     var options = makeOptions([])

@@ -38,9 +38,12 @@ package struct FaultCodec: Sendable {
   static func isByTest(_ entry: Operation) -> Bool { entry.function.hasPrefix(testMarker) }
 
   /// The entry that precedes the start of a fault at a system call.
-  package static func trigger(call: String, in node: String, at time: Instant) -> Operation {
-    let value: JSONValue = ["call": .string(call), "node": .string(node)]
-    return entry("trigger", value, at: time)
+  package static func trigger(call: String, isEntering: Bool = false, in node: String, at time: Instant)
+    -> Operation
+  {
+    var fields: JSONObject = ["call": .string(call), "node": .string(node)]
+    if isEntering { fields["entering"] = true }
+    return entry("trigger", .object(fields), at: time)
   }
 
   /// The entry that precedes the start of a fault that follows any other event.
@@ -49,10 +52,10 @@ package struct FaultCodec: Sendable {
   }
 
   /// The system call of such an entry; nil for other entries.
-  static func call(of entry: Operation) -> String? {
+  static func call(of entry: Operation) -> (text: String, isEntering: Bool)? {
     guard entry.function == "trigger", let raw = entry.value else { return nil }
     let value: JSONValue = raw.decoded()
-    return value["call"]?.text
+    return value["call"]?.text.map { ($0, value["entering"] == true) }
   }
 
   static func entry(_ function: String, _ value: JSONValue?, at time: Instant) -> Operation {

@@ -22,7 +22,7 @@ extension History {
   package func faults(_ codec: FaultCodec) -> [FaultInterval] {
     var intervals: [FaultInterval] = []
     var open: [Fault: [Int]] = [:]
-    var calls: [Int: String] = [:]
+    var calls: [Int: (text: String, isEntering: Bool)] = [:]
     for entry in entries(where: { !$0.isClient }) {
       switch codec.decode(entry) {
       case .start(let record):
@@ -55,7 +55,10 @@ extension History {
         }
       }
     }
-    for index in intervals.indices { intervals[index].record.call = calls[index] }
+    for index in intervals.indices {
+      intervals[index].record.call = calls[index]?.text
+      intervals[index].record.isEntering = calls[index]?.isEntering == true
+    }
     return intervals
   }
 }

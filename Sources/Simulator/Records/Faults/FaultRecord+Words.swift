@@ -31,7 +31,8 @@ extension FaultRecord {
     guard let text = effectWithoutCall(on: nodes) else { return nil }
     if isByTest { return text.hasSuffix(")") ? "\(text.dropLast()), by eddy-ctl)" : "\(text) (by eddy-ctl)" }
     guard let call else { return text }
-    return "\(text) \(fault == .stall ? "before" : fault.has(.precedesCall) ? "at" : "after") `\(call)`"
+    let order: String = fault.has(.precedesCall) ? "at" : isEntering ? "before" : "after"
+    return "\(text) \(fault == .stall ? "before" : order) `\(call)`"
   }
 
   private func effectWithoutCall(on nodes: [String]) -> String? {

@@ -14,6 +14,8 @@ package struct FaultRecord: Equatable, Sendable {
   package var delay: ClosedRange<Duration>?
   /// The system call that started it, such as `unlink /data/journal`. See ``Fault/Trait/precedesCall``.
   package var call: String?
+  /// Whether `on entering` has started it before that call.
+  package var isEntering: Bool = false
   /// What `dns` has delayed. Only a fault that is read from a history has them.
   package var lookups: [SlowLookup] = []
   /// The signals of `stop` other than SIGTERM. Only a fault that is read from a history has them.

@@ -46,7 +46,7 @@ extension FaultInjector {
     else { return }
     if record.victims == [name] || record.fault == .partition { record.call = planned.call }
     let trigger: Operation =
-      record.call.map { FaultCodec.trigger(call: $0, in: name, at: now) }
+      record.call.map { FaultCodec.trigger(call: $0, isEntering: rule.trigger.isEntering, in: name, at: now) }
       ?? FaultCodec.trigger(event: rule.trigger.event.name, in: name, rule: "\(rule.fault)", at: now)
     let source = FaultSource.rule(planned.rule, node: planned.node)
     switch table.admit(record, from: source, trigger: trigger, at: now, until: planned.end) {
