@@ -78,6 +78,7 @@ import Testing
     let result = try challenge("1", "--bin", "/bin/false", "--simulate")
     expectEqual(result.code, 255)
     expectContains(result.text, "\nChallenge 1 is not solved: the run was aborted.")
+    expectLacks(result.text, "Invalid:")
   }
 
   @Test func aProgramThatDoesNotExistIsNoFailedChallenge() throws {

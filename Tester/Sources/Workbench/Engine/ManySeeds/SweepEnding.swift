@@ -165,8 +165,8 @@ final class SweepEnding {
     let details: [String] =
       (failures.last == "" ? [""] : []) + failures + report.blindSpots(isVerbose: request.logs.verbose)
       + [conclusion.verdict == .valid ? adviceOnDelays : nil, reportLine].compactMap(\.self)
-    // A challenge that is not solved says so itself, unless its run has no results.
-    let isSilent: Bool = request.challenge != nil && conclusion.verdict == .invalid && !sweep.beginsWithAbort
+    // A challenge that is not solved says so itself.
+    let isSilent: Bool = request.challenge != nil && conclusion.verdict == .invalid
     let verdict: [String] = [sweep.summary] + (isSilent ? [] : report.verdictLines)
     let isValid: Bool = conclusion.verdict == .valid && sweep.isComplete
     for line in isValid ? verdict + details : details + verdict { observer.report(line) }
