@@ -23,7 +23,7 @@ SWEEP = ["--swarm", "--skip-sites", "first-start", "--disk-faults", "tear", "--n
 def milliseconds_per_seed(command: list[str], directory: Path) -> float:
     start = child_cpu_seconds()
     result = subprocess.run(command, cwd=directory, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
-    seeds = re.search(r"^([\d,]+) (of [\d,]+ )?seeds, ", result.stdout, re.MULTILINE)
+    seeds = re.search(r"^([\d,]+) (of [\d,]+ )?(seeds|crash states), ", result.stdout, re.MULTILINE)
     if not seeds:
         raise SystemExit(result.stdout)
     return 1000 * (child_cpu_seconds() - start) / int(seeds[1].replace(",", ""))

@@ -25,8 +25,17 @@ import Testing
     expectContains(text, "before the command: 4 bytes, \"old\\n\"")
     expectContains(text, "after the crash:    empty")
     expectContains(text, "replay: eddy crash 'echo new > notes' --fault 'on open#1 of notes: kill it'")
-    expectContains(text, "Invalid: 1 distinct failure")
+    #expect(text.contains(/Invalid: 1 distinct failure in \d+ of \d+ crash states/), "\(text)")
+    for word in ["seed", "digest"] { expectLacks(text, word) }
     try expectEqual(folder.text(of: "notes"), "old\n")
+  }
+
+  @Test(arguments: [("test -s notes", "empty"), ("grep -q new notes", #"4 bytes, "old\n""#)])
+  func aSilentCheckIsShownWithItsFile(check: String, content: String) throws {
+    let (code, text) = try crash("echo new > notes", "--after '\(check)' --no-reruns")
+    expectEqual(code, 1, "\(text)")
+    expectContains(text, "and printed nothing.\n  `notes` lacks its new content:")
+    expectContains(text, "after the check:    \(content)")
   }
 
   @Test func aDurableReplacementPassesAllStates() throws {

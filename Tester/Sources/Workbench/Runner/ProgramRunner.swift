@@ -192,11 +192,14 @@ struct ProgramRunner {
     if let disks = plan.disks { nodes.giveDisks(disks, folder: directory.path) }
     if let recording = settings.recording { nodes.record(into: recording) }
     if let playback = settings.playback { nodes.play(playback) }
-    if test?.composition.hostCommand?.crash != nil {
+    if let crash = test?.composition.hostCommand?.crash {
       nodes.crashCommand()
       let volumes: String = "\(directory.path)/\(plan.options.nodes[0])/volumes"
       test?.concludeCrash =
-        CrashCheck(rule: target.project?.fileRule, playback: settings.playback, volumes: volumes).conclude
+        CrashCheck(
+          rule: target.project?.fileRule, hasUsersCheck: crash.check != nil, playback: settings.playback,
+          volumes: volumes
+        ).conclude
     }
     var certificates = CertificateErrors()
     nodes.didEndProgram = { output, node in

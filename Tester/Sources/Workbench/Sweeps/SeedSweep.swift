@@ -96,6 +96,8 @@ package final class SeedSweep {
   /// The names of the known failures. The batches match them, and the sweep points out those that never occur.
   package var knownFailures: [String] = []
   package var sites: [SiteTrial] = []
+  /// What the summary and the verdict call a seed.
+  package var noun: String = "seed"
   /// The command that repeats the run of a seed, which may take one of these plans; nil if there is none.
   package var command: (_ seed: UInt64, _ plans: [UInt64]) -> String? = { _, _ in nil }
   /// Called when the sweep has progressed, or may have findings to take.
@@ -160,7 +162,9 @@ package final class SeedSweep {
       tally,
       .init(
         seedCount: finished, isComplete: isComplete, isWhole: isWhole, areDrawn: areDrawn,
-        requiresSeen: requiresSeen, knownFailures: knownFailures, needsMostSeeds: needsMostSeeds, sites: sites
+        requiresSeen: requiresSeen, knownFailures: knownFailures, needsMostSeeds: needsMostSeeds,
+        sites: sites,
+        noun: noun
       ))
   }
 
@@ -213,14 +217,13 @@ package final class SeedSweep {
   package var summary: String {
     let left = seeds.count - finished
     let count = left == 0 ? "" : "\(finished) of "
-    let noun = seeds.count == 1 ? "seed" : "seeds"
     // Parallel jobs, and a sweep that was resumed, can find more than one failure.
     let stop = tally.failing == 1 ? "stopped at the first failure; " : "stopped after a failure; "
     var cause = endsAtFailure && interruption == nil && abortReason == nil ? stop : ""
     if isNotFlaky { cause = "stopped after the same failure in each; " }
     if tally.isOutOfTime { cause = "stopped by --budget; " }
-    let rest = left == 0 ? "" : " (\(cause)\(left) \(left == 1 ? "seed was" : "seeds were") not run)"
-    return "\(count)\(seeds.count) \(noun), \(tally.summary)\(rest)"
+    let rest = left == 0 ? "" : " (\(cause)\(left) \(noun)\(left == 1 ? " was" : "s were") not run)"
+    return "\(count)\(seeds.count) \(noun)\(seeds.count == 1 ? "" : "s"), \(tally.summary)\(rest)"
   }
 
   /// Such as `20/50 seeds done, 3 failing; about 9 s left`, followed by the progress of the lowest slow seed.

@@ -19,6 +19,7 @@ package struct SweepConclusion {
     /// Whether most seeds must have tested enough. Otherwise one is enough.
     var needsMostSeeds = true
     var sites: [SiteTrial] = []
+    var noun: String = "seed"
   }
 
   /// The number of warnings and of notes that the console shows.
@@ -37,6 +38,7 @@ package struct SweepConclusion {
   let gaps: String?
   private let lines: [EvidenceSum.Line]
   private let seedCount: Int
+  private let noun: String
   private let isWhole: Bool
   private let tally: SweepTally
   /// The warnings on known failures that had no effect.
@@ -73,7 +75,7 @@ package struct SweepConclusion {
     gaps =
       verdict == .unknown && !missing.isEmpty ? (missing.prefix(3) + more).joined(separator: "\n  ") : nil
     lines = tally.evidence.lines
-    (seedCount, isWhole, sites) = (scope.seedCount, scope.isWhole, scope.sites)
+    (seedCount, noun, isWhole, sites) = (scope.seedCount, scope.noun, scope.isWhole, scope.sites)
     self.tally = tally
     table = tally.table(of: scope.seedCount, verdict: verdict, isComplete: scope.isComplete)
     table.doubt = tally.abortReason ?? gaps ?? table.doubt
@@ -169,7 +171,7 @@ package struct SweepConclusion {
   private func reason(for shown: Validity) -> String {
     // A findings file also has the failures of batches that were interrupted.
     let seeds: String =
-      max(seedCount, tally.failing).counted("seed") + (tally.isOutOfTime ? " before --budget ran out" : "")
+      max(seedCount, tally.failing).counted(noun) + (tally.isOutOfTime ? " before --budget ran out" : "")
     switch shown {
     case .valid: return "no \(table.failures.isEmpty ? "" : "new ")failures in \(seeds)."
     case .invalid:

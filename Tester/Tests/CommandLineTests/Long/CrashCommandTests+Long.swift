@@ -22,6 +22,7 @@ extension CrashCommandTests {
       expectEqual(code, 1, "\(text)")
       expectContains(text, "It lost the write of 4 bytes at offset 0 of `notes`")
       expectContains(text, "| lost  write of tmp\n")
+      expectLacks(text, "buffer")
       try expectContains(test.folder.text(of: "junit.xml"), "The crash destroyed")
       try expectContains(test.folder.text(of: "store/latest/index.html"), "lost  write of tmp")
       try expectEqual(test.folder.shell(replayCommand(in: text)).code, 1)
@@ -30,6 +31,14 @@ extension CrashCommandTests {
       let untorn = try test.crash(CrashCommandTests.replacing, "--disk-faults strict --exclude-faults tear")
       expectEqual(untorn.code, 0, "\(untorn.text)")
       expectLacks(untorn.text, "warning")
+    }
+
+    @Test func aWriteAfterItsFsyncGetsTheAdviceToFlush() throws {
+      let (code, text) = try test.crash(
+        "exec 3> tmp; sync tmp; echo new >&3; mv tmp notes", "--disk-faults strict")
+      expectEqual(code, 1, "\(text)")
+      expectContains(text, "Cause: command did not fsync `notes`")
+      expectContains(text, "flush the program's buffer first")
     }
 
     @Test(arguments: ["echo saved", "printf saved", "echo saved >&2"])
@@ -60,7 +69,7 @@ extension CrashCommandTests {
       try test.folder.shell("for name in a b c; do echo old > $name; done")
       let (_, text) = try test.crash("for name in a b c; do echo new > $name; done", "--no-reruns")
       expectContains(text, "Invalid: 1 distinct failure")
-      expectEqual(text.matches(of: /\nseed \d+:/).count, 1, "\(text)")
+      expectEqual(text.ranges(of: "FAILED").count, 1, "\(text)")
     }
 
     @Test func aPrivateFileIsNotQuoted() throws {
@@ -103,7 +112,7 @@ extension CrashCommandTests {
       var sums: Set<Substring> = []
       for fault in states {
         let text = try test.crash(command, "--after ./check --disk-faults strict --fault '\(fault)'").text
-        sums.insert(try require(test.folder.log("host").last?.split(separator: "] ").last, "\(text)"))
+        sums.insert(try require(test.folder.log("command").last?.split(separator: "] ").last, "\(text)"))
       }
       try test.folder.write("sums", sums.joined(separator: "\n") + "\n")
       try test.folder.shell("mv sums /tmp/\(test.folder.url.lastPathComponent).sums")

@@ -36,7 +36,7 @@ struct HostService {
     // A setup may create the program.
     if file.crash?.setup == nil { try checkProgram(in: directory, services: composition.groups.map(\.name)) }
     let number: Int = composition.services.count
-    let name: String = composition.unusedName("host")
+    let name: String = composition.unusedName(file.crash == nil ? "host" : "command")
     let environment = HostEnvironment(of: command, file, notes: notes)
     var host = ServiceDefinition(name: name, program: ServiceProgram(SuiteService.idleCommand))
     host.program.environment = (environment.entries + ["PWD=\(directory)"]).sorted()

@@ -30,9 +30,22 @@ extension Recording {
       calls.next.map { "\(table.isEmpty ? "It" : nodes[node]) crashed before \(quoted($0))." },
       namesFiles && !files.isEmpty ? "It had not yet synced \(files.enumerated(limit: 3))." : nil,
       calls.isInSetup ? "This was its first start, so no data was at stake yet." : nil,
+      Self.adviceToFlush(calls.steps, disk?.decidingChange),
       table.isEmpty ? nil : "\(start):".quoting(table),
     ]
     return sentences.compactMap(\.self).joined(separator: " ")
+  }
+
+  /// Nil unless the lost write directly follows an fsync of its file, which has just been opened or is about to be
+  /// renamed. The program then meant that fsync to cover the write.
+  private static func adviceToFlush(_ steps: [LastCalls.Step], _ change: LostChange?) -> String? {
+    guard let change, let index = steps.lastIndex(where: { $0.lastChange < change.number }),
+      index > 0, case let file = steps[index].call.trimmingPrefix("write of "),
+      steps[index - 1].call == "fsync of \(file)"
+    else { return nil }
+    let isRenamed: Bool = steps[index...].contains { $0.call.hasPrefix("rename of \(file) to ") }
+    guard isRenamed || index > 1 && steps[index - 2].call == "open of \(file)" else { return nil }
+    return "The write came after the fsync, so flush the program's buffer first."
   }
 
   /// The last calls, and those around the deciding one. Empty if none of the calls has made a lost change.

@@ -13,8 +13,12 @@ final class FindingPrinter {
   private let sites: SiteWalk?
   /// What the lines of crash states have said.
   private var outcomesOfStates: Set<Set<FailureSignature>> = []
+  /// Whether the evidence of a failure follows a line with its seed and command.
+  private let namesSeeds: Bool
 
-  init(_ observer: any TestObserver, sites: SiteWalk?) { (self.observer, self.sites) = (observer, sites) }
+  init(_ observer: any TestObserver, sites: SiteWalk?, namesSeeds: Bool) {
+    (self.observer, self.sites, self.namesSeeds) = (observer, sites, namesSeeds)
+  }
 
   func show(_ finding: SweepFinding) {
     if sites?.isState(finding.seed) == true {
@@ -24,7 +28,7 @@ final class FindingPrinter {
         failures.map(\.finding) + [FailureSignature(name: finding.kind.rawValue)]
       guard outcomesOfStates.insert(Set(outcome)).inserted else { return }
     }
-    observer.report(finding.line)
+    if namesSeeds || finding.kind != .failing || finding.evidence.isEmpty { observer.report(finding.line) }
     for evidence in finding.evidence {
       let new: [FailureSignature] = evidence.signatures.map(\.finding).filter { shown[$0] == nil }
       guard !new.isEmpty else { continue }

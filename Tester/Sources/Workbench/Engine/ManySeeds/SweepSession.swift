@@ -36,7 +36,8 @@ struct SweepSession {
     }
     test.source.beginSweep(of: part.count, observer)
     let (recorder, warnings) = try test.openFindings(of: part, among: seeds, observer)
-    let printer = FindingPrinter(observer, sites: test.planner.sites)
+    let printer = FindingPrinter(
+      observer, sites: test.planner.sites, namesSeeds: request.project.crash == nil)
     let sweep: SeedSweep = try runBatches(of: part, among: seeds, first: urgent, recorder, printer)
     if let problem = recorder?.problem {
       observer.print(UnwrittenFiles.error(.findingsNotWritten, "cannot write all findings: \(problem)"))
@@ -79,6 +80,7 @@ struct SweepSession {
     sweep.urgent = first[...]
     sweep.knownFailures = test.knownFailures
     sweep.sites = test.planner.sites?.trials ?? []
+    if request.project.crash != nil { sweep.noun = "crash state" }
     sweep.command = { try? test.plan(of: $0, among: $1).command }
     var progress = ProgressLine(observer, isQuiet: request.logs.quiet)
     sweep.changed = { sweep in

@@ -112,7 +112,7 @@ extension SimulationSession {
     // Equal digests mean equal histories.
     let steps: [String?] = [
       ReplayLabel.replay.line(line.line), logs.verbose ? line.expanded.map { "all flags: \($0)" } : nil,
-      ReplayLabel.digest.line(digest),
+      request.project.crash == nil || logs.verbose ? ReplayLabel.digest.line(digest) : nil,
     ]
     // The failed start of a sweep may depend on its seed.
     let shownSteps: ArraySlice<String?> = steps.prefix(!outcome.run.hasNotStarted ? .max : isSweep ? 1 : 0)

@@ -20,8 +20,6 @@ struct CrashPreparation {
     var settings: RunSettings = test.settings(showing: "running the command without a crash", observer)
     (settings.keptData, settings.willStartAgain) = (nil, nil)
     let areStatesWhole: Bool = try test.runner.findChangedDirectories(for: base, settings)
-    // One crash with a check of the user's needs no states.
-    guard test.request.isSweep || test.request.listsFaults || options.check == nil else { return }
 
     let recording: NodeRecording = try Runner.makeRecording()
     var listing: SimulationPlan = base
@@ -40,7 +38,7 @@ struct CrashPreparation {
         reason: "a process that the command starts changes files after it has exited. "
           + "To crash that process too, add 'sleep 60' to the end of the command.")
     }
-    if options.check == nil, !test.runner.watchFiles(of: census, in: recording) {
+    if !test.runner.watchFiles(of: census, in: recording), options.check == nil {
       throw NothingToTest(
         reason: "the command changes no file that existed before it, so a crash cannot destroy one. "
           + "To check what a crash leaves, pass a command to --after.")

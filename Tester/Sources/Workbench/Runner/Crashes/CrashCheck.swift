@@ -7,15 +7,17 @@ import EddyVirtualProcesses
 
 /// Concludes the record of a run of `eddy crash` with the result of its check.
 struct CrashCheck {
-  /// Nil if the user has given a check.
+  /// Nil until the files that the command changes are known.
   let rule: FileRule?
+  /// Whether `--after` decides. The rule then only describes the files.
+  let hasUsersCheck: Bool
   /// The saved state that the run stands for; nil if the run's own disk has the files.
   let playback: Playback?
   /// The directory of that disk.
   let volumes: String
 
   func conclude(_ record: inout TestRecord, at now: Instant) {
-    if let rule {
+    if let rule, !hasUsersCheck {
       let saved: [String: DiskSnapshot.File] = playback?.snapshot.files ?? [:]
       return record.commands.append(rule.check(at: now, saved: saved) { content(of: $0, among: saved) })
     }
@@ -25,7 +27,12 @@ struct CrashCheck {
     else { return }
     // What a check prints differs with each damaged byte, so it cannot tell bugs apart.
     let output: [String] = record.commands[index].output
-    let story: String = "After the crash, the check \(failure)\(output.isEmpty ? "." : ":")".quoting(output)
+    var story: String = "After the crash, the check \(failure):".quoting(output)
+    if output.isEmpty {
+      let saved: [String: DiskSnapshot.File] = playback?.snapshot.files ?? [:]
+      let file: String? = rule?.unfinishedFile { content(of: $0, among: saved) }
+      story = "After the crash, the check \(failure), and printed nothing.\(file.map { " \($0)" } ?? "")"
+    }
     record.commands[index].finding = CommandRun.Finding(
       name: "failed-check", detail: "", story: story, messages: [])
   }

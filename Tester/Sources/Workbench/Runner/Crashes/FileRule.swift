@@ -132,6 +132,35 @@ struct FileRule {
   }
 
   private func story(of path: String, _ file: Watched, left: [UInt8]?, others: [String]) -> String {
+    let shown: String = name(of: path).visible(limit: 200)
+    let rest: String =
+      others.isEmpty
+      ? "" : " It also destroyed \(others.map { $0.visible(limit: 100) }.enumerated(limit: 3))."
+    let advice: String =
+      file.isReplaced && left != nil
+      ? "" : "\nTo keep it, write a new file, flush and fsync that, and rename it over the old one."
+    return "The crash destroyed `\(shown)`.\(rest)".quoting(
+      versions(of: path, file, left: left, after: "crash"))
+      + advice + "\nIf this file may be lost, add --ignore \(shown.shellQuoted)."
+  }
+
+  /// Describes a file that lacks its new content after the user's check, and prefers one that lacks its old content too.
+  func unfinishedFile(content: (_ path: String) -> [UInt8]?) -> String? {
+    var found: (path: String, file: Watched, left: [UInt8]?)?
+    for (path, file) in files.sorted(by: { $0.key < $1.key }) {
+      let left: [UInt8]? = content(path)
+      guard left != snapshot.bytes(of: file.new) else { continue }
+      let isOld: Bool = left == snapshot.bytes(of: file.old)
+      if found == nil || !isOld { found = (path, file, left) }
+      if !isOld { break }
+    }
+    guard let (path, file, left) = found else { return nil }
+    return "`\(name(of: path).visible(limit: 200))` lacks its new content:"
+      .quoting(versions(of: path, file, left: left, after: "check"))
+  }
+
+  /// Three lines: the file before the command, after it, and after the crash or the check.
+  private func versions(of path: String, _ file: Watched, left: [UInt8]?, after event: String) -> [String] {
     let (old, new): ([UInt8], [UInt8]) = (snapshot.bytes(of: file.old), snapshot.bytes(of: file.new))
     let difference: Int = zip(left ?? [], new).prefix(while: ==).count
     let start: Int = max(0, difference - 20)
@@ -144,18 +173,9 @@ struct FileRule {
       let text: String = String(whole.prefix(50)).debugDescription
       return "\(size), \(start > 0 ? "from byte \(start.grouped) " : "")\(text)\(whole.count > 50 ? "…" : "")"
     }
-    let shown: String = name(of: path).visible(limit: 200)
-    let rest: String =
-      others.isEmpty
-      ? "" : " It also destroyed \(others.map { $0.visible(limit: 100) }.enumerated(limit: 3))."
-    let lines: [String] = [
+    return [
       "before the command: \(describe(old))", "after the command:  \(describe(new))",
-      "after the crash:    \(describe(left))",
+      "after the \(event):    \(describe(left))",
     ]
-    let advice: String =
-      file.isReplaced && left != nil
-      ? "" : "\nTo keep it, write a new file, flush and fsync that, and rename it over the old one."
-    return "The crash destroyed `\(shown)`.\(rest)".quoting(lines)
-      + advice + "\nIf this file may be lost, add --ignore \(shown.shellQuoted)."
   }
 }

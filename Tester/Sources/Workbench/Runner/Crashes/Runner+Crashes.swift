@@ -72,7 +72,7 @@ extension Runner {
     return try runner.run(plan, settings)?.run.census.changeCount ?? 0
   }
 
-  /// Makes each later run end with the ``FileRule``. Returns whether the rule has any file to check.
+  /// Gives each later run a ``FileRule``. Returns whether the rule has any file to check.
   package func watchFiles(of census: CallCensus, in recording: NodeRecording) -> Bool {
     guard case .compose(var project, let programs) = target else { return false }
     let composition: Composition = project.test.composition
