@@ -74,15 +74,29 @@ import Testing
     try expectEqual(verdict(with: "'method': 'DELETE', 'status': 'ok'", read: "null"), .valid)
   }
 
-  @Test func aFileOfRequestsWithoutValuesIsAmbiguous() throws {
-    let calls = """
-      {'method': 'PUT', 'key': 'x', 'value': 1, 'status': 'ok', 'start': 1, 'end': 2}
-      {'method': 'GET', 'key': 'x', 'value': 1, 'status': 'ok', 'start': 5, 'end': 6}
-      """
-    let miss = "{'method': 'GET', 'key': 'x', 'status': 'not_found', 'start': 3, 'end': 4}"
-    let (validity, text) = try check([calls, miss], "lin-kv")
-    expectEqual(validity, .unknown, "\(text)")
-    expectContains(text, "may be from an access log")
+  private static let requests = """
+    {'method': 'PUT', 'key': 'x', 'value': 1, 'status': 'ok', 'start': 1, 'end': 2}
+    {'method': 'GET', 'key': 'x', 'value': 1, 'status': 'ok', 'start': 5, 'end': 6}
+
+    """
+  private static let miss = "{'method': 'GET', 'key': 'x', 'status': 'not_found', 'start': 3, 'end': 4}\n"
+
+  @Test(arguments: [[requests, miss], [miss, requests]])
+  func aClientMayHaveOnlyRequestsWithoutValues(files: [String]) throws {
+    let (validity, text) = try check(files, "lin-kv")
+    expectEqual(validity, .invalid, "\(text)")
+  }
+
+  @Test(arguments: [
+    miss.replacing("{", with: "{'level': 'info', "),
+    miss + "{'op': 'put', 'key': 'y', 'value': 5, 'status': 'ok', 'start': 1, 'end': 2}\n",
+  ])
+  func aRequestOfAnotherLoggerIsAmbiguous(lines: String) throws {
+    for file in [lines + Self.requests, Self.requests + lines] {
+      let (validity, text) = try check([file], "lin-kv")
+      expectEqual(validity, .unknown, "\(text)")
+      expectContains(text, "may be from an access log")
+    }
   }
 
   @Test func aWorkerThatIsNoNameIsIgnored() throws {

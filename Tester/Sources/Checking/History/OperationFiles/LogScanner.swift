@@ -14,8 +14,8 @@ final class LogScanner {
     ///   - isWrapped: Whether the operation has the key `eddy_operation`.
     ///   - beside: The other fields next to that key.
     case operation(RawJSON, isWrapped: Bool, beside: [String])
-    /// A request with a `method` and no value. It is an operation only if ``LogScanner/usesMethod`` turns out to be true.
-    case request(RawJSON)
+    /// A call that only `method` names, for ``RequestLines``.
+    case request(RawJSON, names: [String], hasValue: Bool)
     case unusable(reason: String)
     /// A JSON object for ``ObservationLines``.
     case event([UInt8], isOfSDK: Bool)
@@ -33,9 +33,6 @@ final class LogScanner {
   let parser = OperationLineParser(readsFiles: true)
   /// Whether the file has had an invocation without the key `eddy_operation`.
   private var hasBareInvocations = false
-  /// Whether the file's first certain operation names its function by `method`; nil before it. Otherwise lines with a
-  /// `method` are the access log of a server.
-  @exclusivity(unchecked) private(set) var usesMethod: Bool?
   /// By stream, such as `stdout`: the beginning of a line that Docker has split.
   private(set) var parts: [String: [UInt8]] = [:]
   /// The prefixes that have named a container, up to their bars.
@@ -67,7 +64,6 @@ final class LogScanner {
       let operation = Self.operation(in: UnsafeRawBufferPointer(rebasing: line[brace...])),
       parser.load(operation)
     {
-      usesMethod = usesMethod ?? false
       guard depth > 0 else { return findings.append(.loadedOperation) }
       let json = JSONText(
         validated: UnsafeRawBufferPointer(rebasing: operation.drop { $0 <= UInt8(ascii: " ") })
@@ -80,9 +76,9 @@ final class LogScanner {
         || fields.start != nil && fields.end != nil && fields.value?.isTransaction(orEmpty: false) == true,
       !fields.unknownFields.contains(where: { Self.isWrapper($0) || $0.hasPrefix("antithesis_") }),
       fields.start == nil || !fields.unknownFields.contains(where: Self.namesOfLoggers.contains),
-      !fields.isNamedByMethod || usesMethod == true
+      !fields.isNamedByMethod || fields.value != nil
     {
-      (hasBareInvocations, usesMethod) = (true, usesMethod ?? false)
+      hasBareInvocations = true
       return findings.append(.bareOperation(fields))
     }
     // Bytes that are not UTF-8 become U+FFFD: an operation on binary data is an operation all the same.
@@ -176,7 +172,8 @@ extension LogScanner {
     } else if !isInObject, case let known = fields.map({ OperationField(name: $0.name) }),
       OperationField.describeRequest(known)
     {
-      addRequest(value, hasValue: known.contains { [.value, .input, .output].contains($0) })
+      let hasValue: Bool = known.contains { [.value, .input, .output, .result].contains($0) }
+      findings.append(.request(value, names: fields.map(\.name), hasValue: hasValue))
     } else if isBareOperation(fields, isInObject: isInObject) {
       addBareOperation(value, isInObject: isInObject)
     } else if !isOfSDK, !joinDockerLine(fields, depth: depth) {
@@ -229,17 +226,8 @@ extension LogScanner {
     guard !isInObject else {
       return findings.append(.unusable(reason: "the operation's key must be \"eddy_operation\""))
     }
-    (hasBareInvocations, usesMethod) = (true, usesMethod ?? false)
+    hasBareInvocations = true
     findings.append(.operation(value, isWrapped: false, beside: []))
-  }
-
-  private func addRequest(_ value: RawJSON, hasValue: Bool) {
-    if hasValue { usesMethod = usesMethod ?? true }
-    if hasValue || usesMethod == true {
-      addBareOperation(value, isInObject: false)
-    } else if usesMethod == nil {
-      findings.append(.request(value))
-    }
   }
 
   /// Reads a line of Docker's `json-file` log. Returns false for other objects.
@@ -271,7 +259,6 @@ extension LogScanner {
   private func add(_ value: RawJSON, beside others: [String]) {
     // Some loggers encode a field's value as a string.
     let object = value.string.flatMap { try? RawJSON(parsing: $0) } ?? value
-    usesMethod = usesMethod ?? false
     findings.append(.operation(object, isWrapped: true, beside: others))
   }
 }

@@ -41,8 +41,7 @@ package struct OperationFiles {
   /// By file: whether it continues the previous file.
   private var continues: [Bool] = []
   private var scanner = LogScanner()
-  /// The lines of which the scanner cannot yet say whether they are operations.
-  private var requests: [(json: RawJSON, writer: LineTable.Writer, place: HistorySource.Place)] = []
+  private var requests: RequestLines = RequestLines()
   private var observations = ObservationLines()
   private var ignoredFields = IgnoredFields()
   /// The beginning of the current line, and its number.
@@ -117,7 +116,6 @@ package struct OperationFiles {
     }
     takeRest(isWhole: false)
     addRows()
-    settleRequests()
     let file: Int = source.files.count - 1
     if !isWhole, truncations.last?.file != file { truncations.append((file, number)) }
     splitLine = scanner.parts.isEmpty ? nil : (source.files.count - 1, number - 1)
@@ -161,13 +159,27 @@ package struct OperationFiles {
     if !isWhole, scanner.isUnfinished, !scanner.findings.contains(where: \.isComplete) {
       return truncations.append((source.files.count - 1, number))
     }
-    if scanner.findings.isEmpty { ignoreLine(number) }
+    if scanner.findings.isEmpty { ignoreLine() }
     let place = HistorySource.Place(file: source.files.count - 1, line: number)
     let writer = LineTable.Writer(stream: source.files.count - 1, container: scanner.container)
     for finding in scanner.findings {
       switch finding {
       case .loadedOperation: addLoadedOperation(of: line, isWrapped: true, beside: [], by: writer, place)
-      case .bareOperation(let operation): add(operation, of: line, by: writer, place)
+      case .bareOperation(let operation):
+        let earlier: [RequestLines.Line] =
+          operation.isNamedByMethod ? requests.addWithValue(names: operation.unknownFields) : []
+        guard earlier.isEmpty else {
+          // They come first, and parsing them invalidates `operation`.
+          add(earlier)
+          _ = scanner.parser.load(line)
+          addLoadedOperation(of: line, isWrapped: false, beside: [], by: writer, place)
+          continue
+        }
+        add(operation, of: line, by: writer, place)
+      case .request(let json, let names, let hasValue):
+        let request = RequestLines.Line(json: json, writer: writer, place: place)
+        if hasValue { add(requests.addWithValue(names: names)) }
+        if hasValue || requests.admit(request, names: names) { add([request]) }
       case .operation(let json, let isWrapped, let others):
         if json.withUnsafeBytes(scanner.parser.load) {
           addLoadedOperation(of: line, isWrapped: isWrapped, beside: others, by: writer, place)
@@ -175,7 +187,6 @@ package struct OperationFiles {
           addUnusable(
             line, because: "the value of \"eddy_operation\" must be a JSON object", by: writer, place)
         }
-      case .request(let json): requests.append((json, writer, place))
       case .unusable(let reason): addUnusable(line, because: reason, by: writer, place)
       case .event(let bytes, let isOfSDK):
         if isOfSDK { hasKnownKeys = true }
@@ -183,21 +194,13 @@ package struct OperationFiles {
       case .part: break
       }
     }
-    if !requests.isEmpty, scanner.usesMethod != nil { settleRequests() }
   }
 
-  private mutating func settleRequests() {
-    let doubt: String =
-      "the line may be from an access log. If it is an operation, rename \"method\" to \"op\""
-    for (json, writer, place) in exchange(&requests, with: []) {
-      json.withUnsafeBytes { line in
-        if scanner.usesMethod == false {
-          ignoreLine(Int(place.line))
-        } else if scanner.usesMethod == true, scanner.parser.load(line) {
-          addLoadedOperation(of: line, isWrapped: false, beside: [], by: writer, place)
-        } else {
-          addUnusable(line, because: doubt, by: writer, place)
-        }
+  private mutating func add(_ lines: [RequestLines.Line]) {
+    for line in lines {
+      line.json.withUnsafeBytes { bytes in
+        _ = scanner.parser.load(bytes)
+        addLoadedOperation(of: bytes, isWrapped: false, beside: [], by: line.writer, line.place)
       }
     }
   }
@@ -245,7 +248,7 @@ package struct OperationFiles {
       operationCount += 1
       ignoredFields.add(operation.unknownFields, at: source.text(of: place))
     } else if operation.function == nil {
-      return ignoreLine(number)
+      return ignoreLine()
     }
     table.append(operation, at: timestamp, by: writer, place)
   }
@@ -260,7 +263,7 @@ package struct OperationFiles {
       String(decoding: line.prefix(200), as: UTF8.self), because: reason, by: writer, place)
   }
 
-  private mutating func ignoreLine(_ number: Int) {
+  private mutating func ignoreLine() {
     ignored.count += 1
     if ignored.first.count < 5 { ignored.first.append(number) }
   }
@@ -280,6 +283,13 @@ package struct OperationFiles {
   /// - Parameter unit: The unit of `--time-unit`.
   /// - Complexity: O(n log n) in the number of lines.
   package mutating func history(unit: TimeUnit?) throws(MalformedEntry) -> History {
+    if let place = requests.firstAmbiguous(amongOperations: operationCount) {
+      missingInput.append(
+        "\(source.text(of: place)) has a \"method\" and no value, so it may be from an access log. "
+          + "Remove such lines, or rename \"method\" to \"op\" in the operations.")
+    } else if let place = requests.firstIgnored {
+      report.warnings.append("ignored an access log, whose first line is \(source.text(of: place))")
+    }
     var assembly = HistoryAssembly(source: source, report: report, missingInput: missingInput)
     swap(&assembly.table, &table)
     try assembly.order(unit: unit, continues: continues)
