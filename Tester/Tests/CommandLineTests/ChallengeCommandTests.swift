@@ -77,8 +77,8 @@ import Testing
   @Test(.needsPtrace) func aCrashIsAFailedChallenge() throws {
     let result = try challenge("1", "--bin", "/bin/false", "--simulate")
     expectEqual(result.code, 255)
-    expectContains(result.text, "\nChallenge 1 is not solved: the run was aborted.")
-    expectLacks(result.text, "Invalid:")
+    expectContains(result.text, "\nInvalid: challenge 1 is not solved: the run was aborted.")
+    expectEqual(result.text.ranges(of: "Invalid:").count, 1, "\(result.text)")
   }
 
   @Test func aProgramThatDoesNotExistIsNoFailedChallenge() throws {

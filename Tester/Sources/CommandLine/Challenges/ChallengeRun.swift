@@ -26,8 +26,10 @@ struct ChallengeRun {
     case .valid, .invalid, .unknown: break
     case .rejected where command.all, .aborted where command.all, .exited where command.all: break
     case .aborted:
+      // A sweep has a verdict, and an aborted run has none.
+      let start: String = result.findings.isEmpty ? "Challenge" : "Invalid: challenge"
       console.report(
-        "\nChallenge \(challenge.word) is not solved: the run was aborted. The reason is shown above.")
+        "\n\(start) \(challenge.word) is not solved: the run was aborted. The reason is shown above.")
       throw ExitCode(result.verdict)
     case .rejected, .interrupted, .exited: throw ExitCode(result.verdict)
     }
