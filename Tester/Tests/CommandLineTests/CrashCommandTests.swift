@@ -30,12 +30,13 @@ import Testing
     try expectEqual(folder.text(of: "notes"), "old\n")
   }
 
-  @Test(arguments: [("test -s notes", "empty"), ("grep -q new notes", #"4 bytes, "old\n""#)])
+  @Test(arguments: [("test -s notes", "was empty"), ("grep -q new notes", "had its old content")])
   func aSilentCheckIsShownWithItsFile(check: String, content: String) throws {
     let (code, text) = try crash("echo new > notes", "--after '\(check)' --no-reruns")
     expectEqual(code, 1, "\(text)")
-    expectContains(text, "and printed nothing.\n  `notes` lacks its new content:")
-    expectContains(text, "after the check:    \(content)")
+    expectContains(text, "and printed nothing.")
+    expectContains(text, "`notes` \(content).")
+    expectLacks(text, #""old"#)
   }
 
   @Test func aDurableReplacementPassesAllStates() throws {
@@ -60,5 +61,6 @@ import Testing
     let (code, text) = try crash(command, flags)
     expectEqual(code, expected, "\(text)")
     expectContains(text, message)
+    expectLacks(text, "0 seeds")
   }
 }

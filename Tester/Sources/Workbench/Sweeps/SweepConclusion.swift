@@ -164,7 +164,7 @@ package struct SweepConclusion {
     if verdict == .unknown, tally.budgetGap == nil, let first = tally.firstFinding, !first.command.isEmpty {
       report.unknown = (first.seed, first.shortCommand ?? first.command)
     }
-    report.suspicions = tally.suspicions
+    (report.suspicions, report.noun) = (tally.suspicions, noun)
     return report
   }
 

@@ -61,8 +61,8 @@ package struct FailureGroup {
   }
 
   /// The number of seeds, with its other names, and with the exit status if only that tells the failure from another one.
-  func frequency(among all: [FailureGroup]) -> String {
-    let count: String = seeds.count.counted("seed") + (otherNames.map { " (\($0))" } ?? "")
+  func frequency(among all: [FailureGroup], noun: String) -> String {
+    let count: String = seeds.count.counted(noun) + (otherNames.map { " (\($0))" } ?? "")
     let status: String = signature.status
     guard !status.isEmpty, all.contains(where: { $0.signature.differsOnlyInStatus(from: signature) }) else {
       return count
@@ -76,8 +76,8 @@ package struct FailureGroup {
   }
 
   /// The count and the failure, for the console.
-  func line(among all: [FailureGroup]) -> String {
-    let count: String = frequency(among: all) + (isKnown ? " (known failure)" : "")
+  func line(among all: [FailureGroup], noun: String) -> String {
+    let count: String = frequency(among: all, noun: noun) + (isKnown ? " (known failure)" : "")
     let parts: [String] = [count, signature.name.onOneLine.shortened(to: 200), harm ?? signature.message]
     return parts.filter { !$0.isEmpty }.joined(separator: ": ")
   }

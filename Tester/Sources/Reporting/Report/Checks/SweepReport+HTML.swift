@@ -58,7 +58,7 @@ extension SweepReport {
     }
     let numbers: [String] = seeds.map { "\($0)" }
     page.paragraphs(
-      "Failed in \(group.frequency(among: table.failures)): \(numbers.enumerated(limit: 50))",
+      "Failed in \(group.frequency(among: table.failures, noun: noun)): \(numbers.enumerated(limit: 50))",
       ["class": "note"])
     writeReplay(group.command, of: seeds[0], &page)
   }

@@ -11,6 +11,8 @@ package struct SweepReport {
   let reason: String
   /// The counts, such as `20 seeds, 3 failing`.
   package var summary = ""
+  /// What it calls a seed.
+  package var noun: String = "seed"
   /// The first seed whose verdict is unknown, if that of the sweep is too.
   package var unknown: (seed: UInt64, command: String)?
   /// The unclear results of `--suite`.
@@ -67,7 +69,9 @@ package struct SweepReport {
   package func headings(of seed: UInt64) -> [String] {
     guard table.failures.count > 1 || table.failures.contains(where: { $0.harm != nil && $0.seeds.count > 1 })
     else { return [] }
-    return shownFailures.filter { !$0.isKnown && $0.seeds[0] == seed }.map { $0.line(among: table.failures) }
+    return shownFailures.filter { !$0.isKnown && $0.seeds[0] == seed }.map {
+      $0.line(among: table.failures, noun: noun)
+    }
   }
 
   /// Each distinct failure with its cause and its command.
@@ -84,7 +88,7 @@ package struct SweepReport {
     // Failures that began in the same seed share its command.
     for seed in groups.filter({ !$0.isKnown }).map({ $0.seeds[0] }).uniqued() {
       let own: [FailureGroup] = groups.filter { !$0.isKnown && $0.seeds[0] == seed }
-      lines += own.map { $0.line(among: table.failures) }
+      lines += own.map { $0.line(among: table.failures, noun: noun) }
       let texts: [String] = hasEvidence ? own.compactMap(table.evidence(of:)).uniqued() : []
       lines += texts.map { FailureEvidence(of: [], text: $0).consoleText }
       let causes: [String] = own.compactMap(\.cause).uniqued()
@@ -92,7 +96,7 @@ package struct SweepReport {
       causeCount += causes.count
       lines += (own[0].command.isEmpty ? [] : ["replay: \(own[0].command)"]) + [""]
     }
-    lines += groups.filter(\.isKnown).map { "\($0.line(among: table.failures)): \($0.command)" }
+    lines += groups.filter(\.isKnown).map { "\($0.line(among: table.failures, noun: noun)): \($0.command)" }
     let hidden: Int = table.failures.count - Self.limits.failures
     if hidden > 0 { lines.append("… and \(hidden.counted("more failure")). See \(rest).") }
     if let unknown, unknown.seed != replayed { lines.append("replay: \(unknown.command)") }

@@ -80,7 +80,7 @@ struct SweepSession {
     sweep.urgent = first[...]
     sweep.knownFailures = test.knownFailures
     sweep.sites = test.planner.sites?.trials ?? []
-    if request.project.crash != nil { sweep.noun = "crash state" }
+    sweep.noun = request.seedNoun
     sweep.command = { try? test.plan(of: $0, among: $1).command }
     var progress = ProgressLine(observer, isQuiet: request.logs.quiet)
     sweep.changed = { sweep in
@@ -114,8 +114,13 @@ struct SweepSession {
     table.add([CheckTally(judging: verdict, because: reason)], seed: 0, command: "")
     table.doubt = verdict == .valid ? nil : reason
     request.reports.write([table], observer)
-    observer.report("0 seeds, 0 failing")
+    observer.report("0 \(request.seedNoun)s, 0 failing")
     for line in SweepReport(table, verdict: verdict, because: reason).verdictLines { observer.report(line) }
     return TestResult(TestVerdict(verdict))
   }
+}
+
+extension TestRequest {
+  /// What the output calls one run of its sweep.
+  fileprivate var seedNoun: String { project.crash == nil ? "seed" : "crash state" }
 }

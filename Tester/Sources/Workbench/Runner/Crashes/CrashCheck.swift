@@ -30,8 +30,8 @@ struct CrashCheck {
     var story: String = "After the crash, the check \(failure):".quoting(output)
     if output.isEmpty {
       let saved: [String: DiskSnapshot.File] = playback?.snapshot.files ?? [:]
-      let file: String? = rule?.unfinishedFile { content(of: $0, among: saved) }
-      story = "After the crash, the check \(failure), and printed nothing.\(file.map { " \($0)" } ?? "")"
+      let files: String? = rule?.summary { content(of: $0, among: saved) }
+      story = "After the crash, the check \(failure), and printed nothing.\(files.map { " \($0)" } ?? "")"
     }
     record.commands[index].finding = CommandRun.Finding(
       name: "failed-check", detail: "", story: story, messages: [])

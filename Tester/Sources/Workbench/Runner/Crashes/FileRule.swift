@@ -104,6 +104,26 @@ struct FileRule {
     return run
   }
 
+  /// Says what has become of the files, the damaged ones first; nil if there are none. It quotes no content, because
+  /// `--ignore` cannot hide a file from the user's check.
+  func summary(content: (_ path: String) -> [UInt8]?) -> String? {
+    var (damaged, whole): ([String], [String]) = ([], [])
+    for (path, file) in files.sorted(by: { $0.key < $1.key }) {
+      let (shown, left): (String, [UInt8]?) = ("`\(name(of: path).visible(limit: 200))`", content(path))
+      if left == snapshot.bytes(of: file.new) {
+        whole.append("\(shown) had its new content")
+      } else if left == snapshot.bytes(of: file.old) {
+        whole.append("\(shown) had its old content")
+      } else if let left, !left.isEmpty {
+        damaged.append("\(shown) had \(left.count.counted("byte")) of other content")
+      } else {
+        damaged.append("\(shown) was \(left == nil ? "missing" : "empty")")
+      }
+    }
+    guard !files.isEmpty else { return nil }
+    return "Of the existing files that the command changes, \((damaged + whole).enumerated(limit: 3))."
+  }
+
   private func isWhole(_ left: [UInt8], of file: Watched) -> Bool {
     // An empty file in between only reserves the name.
     let finished: [DiskSnapshot.File] = left.isEmpty ? [] : file.finished
@@ -132,35 +152,6 @@ struct FileRule {
   }
 
   private func story(of path: String, _ file: Watched, left: [UInt8]?, others: [String]) -> String {
-    let shown: String = name(of: path).visible(limit: 200)
-    let rest: String =
-      others.isEmpty
-      ? "" : " It also destroyed \(others.map { $0.visible(limit: 100) }.enumerated(limit: 3))."
-    let advice: String =
-      file.isReplaced && left != nil
-      ? "" : "\nTo keep it, write a new file, flush and fsync that, and rename it over the old one."
-    return "The crash destroyed `\(shown)`.\(rest)".quoting(
-      versions(of: path, file, left: left, after: "crash"))
-      + advice + "\nIf this file may be lost, add --ignore \(shown.shellQuoted)."
-  }
-
-  /// Describes a file that lacks its new content after the user's check, and prefers one that lacks its old content too.
-  func unfinishedFile(content: (_ path: String) -> [UInt8]?) -> String? {
-    var found: (path: String, file: Watched, left: [UInt8]?)?
-    for (path, file) in files.sorted(by: { $0.key < $1.key }) {
-      let left: [UInt8]? = content(path)
-      guard left != snapshot.bytes(of: file.new) else { continue }
-      let isOld: Bool = left == snapshot.bytes(of: file.old)
-      if found == nil || !isOld { found = (path, file, left) }
-      if !isOld { break }
-    }
-    guard let (path, file, left) = found else { return nil }
-    return "`\(name(of: path).visible(limit: 200))` lacks its new content:"
-      .quoting(versions(of: path, file, left: left, after: "check"))
-  }
-
-  /// Three lines: the file before the command, after it, and after the crash or the check.
-  private func versions(of path: String, _ file: Watched, left: [UInt8]?, after event: String) -> [String] {
     let (old, new): ([UInt8], [UInt8]) = (snapshot.bytes(of: file.old), snapshot.bytes(of: file.new))
     let difference: Int = zip(left ?? [], new).prefix(while: ==).count
     let start: Int = max(0, difference - 20)
@@ -173,9 +164,18 @@ struct FileRule {
       let text: String = String(whole.prefix(50)).debugDescription
       return "\(size), \(start > 0 ? "from byte \(start.grouped) " : "")\(text)\(whole.count > 50 ? "…" : "")"
     }
-    return [
+    let shown: String = name(of: path).visible(limit: 200)
+    let rest: String =
+      others.isEmpty
+      ? "" : " It also destroyed \(others.map { $0.visible(limit: 100) }.enumerated(limit: 3))."
+    let lines: [String] = [
       "before the command: \(describe(old))", "after the command:  \(describe(new))",
-      "after the \(event):    \(describe(left))",
+      "after the crash:    \(describe(left))",
     ]
+    let advice: String =
+      file.isReplaced && left != nil
+      ? "" : "\nTo keep it, write a new file, flush and fsync that, and rename it over the old one."
+    return "The crash destroyed `\(shown)`.\(rest)".quoting(lines)
+      + advice + "\nIf this file may be lost, add --ignore \(shown.shellQuoted)."
   }
 }
