@@ -1,7 +1,7 @@
 /// The version of this package: what `eddy --version` and `eddy-node --version` print.
 package enum EddyVersion {
   /// A semantic version, such as `1.2.0`. Between releases, it is the next release's version followed by `-dev`.
-  package static let current = "0.7.0-dev"
+  package static let current = "0.7.0"
 
   /// What `--version` prints: ``current``, and a note if the program is not optimized.
   ///
