@@ -121,7 +121,8 @@ struct FileRule {
       }
     }
     guard !files.isEmpty else { return nil }
-    return "Of the existing files that the command changes, \((damaged + whole).enumerated(limit: 3))."
+    return
+      "After the check, of the existing files that the command changes, \((damaged + whole).enumerated(limit: 3))."
   }
 
   private func isWhole(_ left: [UInt8], of file: Watched) -> Bool {
