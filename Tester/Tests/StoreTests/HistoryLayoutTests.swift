@@ -49,7 +49,8 @@ import Testing
     expectLacks(text, "worker")
   }
 
-  @Test(arguments: ["'level': 'info', 'status': 'ok'", "'path': '/kv/x'", "'status': 200"], 0...2)
+  @Test(
+    arguments: ["'level': 'info', 'status': 'ok', 'result': 200", "'path': '/kv/x'", "'status': 200"], 0...2)
   func anAccessLogHasNoOperations(fields: String, position: Int) throws {
     var lines = [
       "{'op': 'put', 'key': 'x', 'value': 1, 'status': 'ok', 'start': 3, 'end': 4}",
@@ -88,7 +89,7 @@ import Testing
   }
 
   @Test(arguments: [
-    miss.replacing("{", with: "{'level': 'info', "),
+    miss.replacing("{", with: "{'level': 'info', "), miss.replacing("not_found", with: "ok"),
     miss + "{'op': 'put', 'key': 'y', 'value': 5, 'status': 'ok', 'start': 1, 'end': 2}\n",
   ])
   func aRequestOfAnotherLoggerIsAmbiguous(lines: String) throws {
@@ -97,6 +98,12 @@ import Testing
       expectEqual(validity, .unknown, "\(text)")
       expectContains(text, "may be from an access log")
     }
+  }
+
+  @Test func aPlainRequestBesideOperationsIsAmbiguous() throws {
+    let (validity, text) = try check([Self.requests.replacing("method", with: "op"), Self.miss], "lin-kv")
+    expectEqual(validity, .unknown, "\(text)")
+    expectContains(text, "may be from an access log")
   }
 
   @Test func aWorkerThatIsNoNameIsIgnored() throws {

@@ -14,8 +14,7 @@ final class LogScanner {
     ///   - isWrapped: Whether the operation has the key `eddy_operation`.
     ///   - beside: The other fields next to that key.
     case operation(RawJSON, isWrapped: Bool, beside: [String])
-    /// A call that only `method` names, for ``RequestLines``.
-    case request(RawJSON, names: [String], hasValue: Bool)
+    case request(RequestLines.Request)
     case unusable(reason: String)
     /// A JSON object for ``ObservationLines``.
     case event([UInt8], isOfSDK: Bool)
@@ -169,11 +168,8 @@ extension LogScanner {
     if fields.contains(where: { Self.isWrapper($0.name) }) {
       let others = fields.map(\.name).filter { !Self.isWrapper($0) && !$0.hasPrefix("antithesis_") }
       for field in fields where Self.isWrapper(field.name) { add(field.value, beside: others) }
-    } else if !isInObject, case let known = fields.map({ OperationField(name: $0.name) }),
-      OperationField.describeRequest(known)
-    {
-      let hasValue: Bool = known.contains { [.value, .input, .output, .result].contains($0) }
-      findings.append(.request(value, names: fields.map(\.name), hasValue: hasValue))
+    } else if !isInObject, let request = RequestLines.Request(value, fields) {
+      findings.append(.request(request))
     } else if isBareOperation(fields, isInObject: isInObject) {
       addBareOperation(value, isInObject: isInObject)
     } else if !isOfSDK, !joinDockerLine(fields, depth: depth) {

@@ -176,10 +176,7 @@ package struct OperationFiles {
           continue
         }
         add(operation, of: line, by: writer, place)
-      case .request(let json, let names, let hasValue):
-        let request = RequestLines.Line(json: json, writer: writer, place: place)
-        if hasValue { add(requests.addWithValue(names: names)) }
-        if hasValue || requests.admit(request, names: names) { add([request]) }
+      case .request(let request): add(requests.add(request, by: writer, place))
       case .operation(let json, let isWrapped, let others):
         if json.withUnsafeBytes(scanner.parser.load) {
           addLoadedOperation(of: line, isWrapped: isWrapped, beside: others, by: writer, place)
@@ -287,7 +284,7 @@ package struct OperationFiles {
       missingInput.append(
         "\(source.text(of: place)) has a \"method\" and no value, so it may be from an access log. "
           + "Remove such lines, or rename \"method\" to \"op\" in the operations.")
-    } else if let place = requests.firstIgnored {
+    } else if let place = requests.firstLeftOut {
       report.warnings.append("ignored an access log, whose first line is \(source.text(of: place))")
     }
     var assembly = HistoryAssembly(source: source, report: report, missingInput: missingInput)
