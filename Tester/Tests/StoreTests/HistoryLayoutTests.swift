@@ -100,6 +100,15 @@ import Testing
     }
   }
 
+  @Test func aRequestOnASingleRegisterNeedsNoKey() throws {
+    let log = (Self.requests + Self.miss).replacing("'key': 'x', ", with: "")
+    let (validity, text) = try check([log], "register")
+    expectEqual(validity, .invalid, "\(text)")
+    let deleted = log.replacing("'GET', 'status': 'not_found'", with: "'DELETE', 'status': 'ok'")
+      .replacing("'GET', 'value': 1", with: "'GET', 'value': null")
+    try expectEqual(check([deleted], "register").validity, .valid)
+  }
+
   @Test func aPlainRequestBesideOperationsIsAmbiguous() throws {
     let (validity, text) = try check([Self.requests.replacing("method", with: "op"), Self.miss], "lin-kv")
     expectEqual(validity, .unknown, "\(text)")

@@ -16,13 +16,15 @@ struct RequestLines {
     /// Nil for other objects.
     init?(_ json: RawJSON, _ fields: [(name: String, value: RawJSON)]) {
       let known: [OperationField?] = fields.map { OperationField(name: $0.name) }
-      guard OperationField.describeRequest(known) else { return nil }
+      guard known.contains(.method) else { return nil }
       let words: [String] = zip(known, fields).compactMap { field, member in
         [.method, .status, .type].contains(field) ? member.value.string?.lowercased().filter(\.isLetter) : nil
       }
+      needsNoValue = words.contains("delete") || words.contains("notfound")
+      // The operations on a single register have no key either.
+      guard OperationField.describeRequest(needsNoValue ? known + [.key] : known) else { return nil }
       (self.json, names) = (json, fields.map(\.name))
       hasValue = known.contains { [.value, .input, .output].contains($0) }
-      needsNoValue = words.contains("delete") || words.contains("notfound")
       hasResult = known.contains(.result)
     }
   }
