@@ -109,6 +109,60 @@ import Testing
     try expectEqual(check([deleted], "register").validity, .valid)
   }
 
+  /// A write of 1 and a later read of it, around another line.
+  private func check(_ line: String, between fields: String, _ checker: String) throws -> Validity {
+    let lines = [
+      "{\(fields): 'PUT', 'value': 1, 'status': 'ok', 'start': 1, 'end': 2}",
+      "{\(line), 'start': 3, 'end': 4}",
+      "{\(fields): 'GET', 'value': 1, 'status': 'ok', 'start': 5, 'end': 6}",
+    ]
+    return try check([lines.joined(separator: "\n")], checker).validity
+  }
+
+  @Test(
+    arguments: [
+      "'method': 'DELETE', 'status': 'ok', 'host': 'a'", "'method': 'DEL', 'status': 'ok'",
+      "'method': 'PUT', 'body': 2, 'status': 'ok'", "'method': 'GET', 'status': 404",
+      "'method': 'GET', 'error': 'not found'", "'method': 'GET', 'status': 'not_found', 'level': 'info'",
+      "'method': 'GET', 'status': 'ok', 'result': 200, 'host': 'a'",
+      "'method': 'GET', 'status': 'ok', 'result': 2, 'level': 'info'",
+      "'method': 'GET', 'status': 'ok', 'output': 'json', 'level': 'info'",
+    ], ["op", "method"])
+  func aRequestThatCouldChangeTheVerdictIsNotDropped(line: String, name: String) throws {
+    try expectEqual(check("'key': 'x', " + line, between: "'key': 'x', '\(name)'", "lin-kv"), .unknown)
+  }
+
+  @Test(arguments: [
+    ("'method': 'GET', 'status': 'ok', 'result': 2", Validity.invalid),
+    ("'method': 'GET', 'status': 'ok', 'output': 2", .invalid), ("'method': 'PUT', 'input': 2", .invalid),
+    ("'method': 'GET', 'status': 404", .unknown), ("'method': 'DEL', 'status': 'ok'", .unknown),
+    ("'method': 'read', 'type': 'ok'", .unknown), ("'method': 'GET', 'value': 2, 'level': 'info'", .unknown),
+    ("'method': 'DELETE', 'path': '/session/9', 'status': 204", .valid),
+  ])
+  func aRequestWithoutAKeyIsNotDropped(line: String, expected: Validity) throws {
+    try expectEqual(check(line, between: "'method'", "register"), expected)
+  }
+
+  @Test func aMissWithoutAKeyMayBeOfAnotherURL() throws {
+    let line = "'method': 'GET', 'path': '/favicon.ico', 'status': 'not_found'"
+    try expectEqual(check(line, between: "'path': '/register', 'method'", "register"), .unknown)
+  }
+
+  @Test(arguments: [
+    "'method': 'DELETE', 'path': '/session/9', 'status': 204",
+    "'method': 'Put', 'level': 'info', 'code': 'OK'",
+    "'method': 'GET', 'key': 'x', 'result': 'ok', 'msg': 'request', 'error': null",
+  ])
+  func aServersLineThatCannotMatterIsIgnored(line: String) throws {
+    try expectEqual(check(line, between: "'key': 'x', 'op'", "lin-kv"), .valid)
+  }
+
+  @Test func anOperationWithinAServersLineCounts() throws {
+    let read = "{'op': 'get', 'key': 'x', 'value': 2, 'status': 'ok', 'start': 3, 'end': 4}"
+    let line = "'level': 'info', 'method': 'GET', 'fields': {'eddy_operation': \(read)}"
+    try expectEqual(check(line, between: "'key': 'x', 'op'", "lin-kv"), .invalid)
+  }
+
   @Test func aPlainRequestBesideOperationsIsAmbiguous() throws {
     let (validity, text) = try check([Self.requests.replacing("method", with: "op"), Self.miss], "lin-kv")
     expectEqual(validity, .unknown, "\(text)")

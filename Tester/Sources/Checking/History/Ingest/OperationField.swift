@@ -77,8 +77,9 @@ enum OperationField: String {
         || has(.value, .input) && has(.type, .status, .process, .clientID))
   }
 
-  /// Whether they are the fields of a call that only `method` names.
+  /// Whether they are the fields of a call that only `method` names. One on a single register has no key.
   static func describeRequest(_ fields: [OperationField?]) -> Bool {
-    fields.contains(.method) && !fields.contains(.function) && !fields.contains(.op) && describeCall(fields)
+    fields.contains(.method) && !fields.contains(.function) && !fields.contains(.op)
+      && describeCall(fields + [.key])
   }
 }

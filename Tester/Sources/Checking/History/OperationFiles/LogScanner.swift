@@ -14,7 +14,7 @@ final class LogScanner {
     ///   - isWrapped: Whether the operation has the key `eddy_operation`.
     ///   - beside: The other fields next to that key.
     case operation(RawJSON, isWrapped: Bool, beside: [String])
-    case request(RequestLines.Request)
+    case request(LoggedRequest)
     case unusable(reason: String)
     /// A JSON object for ``ObservationLines``.
     case event([UInt8], isOfSDK: Bool)
@@ -39,7 +39,7 @@ final class LogScanner {
 
   private static let containerLimit: Int = 32
   private static let incomplete: String = "the operation is not a complete JSON object on one line"
-  private static let namesOfLoggers: [String] = ["level", "msg", "message"]
+  static let namesOfLoggers: [String] = ["level", "msg", "message"]
   private static let opening: StaticString = #"{"eddy_operation":"#
   /// The maximum depth of logs within logs, and the maximum number of braces that may turn out not to begin JSON.
   private static let depthLimit = 4, failureLimit = 16
@@ -168,20 +168,26 @@ extension LogScanner {
     if fields.contains(where: { Self.isWrapper($0.name) }) {
       let others = fields.map(\.name).filter { !Self.isWrapper($0) && !$0.hasPrefix("antithesis_") }
       for field in fields where Self.isWrapper(field.name) { add(field.value, beside: others) }
-    } else if !isInObject, let request = RequestLines.Request(value, fields) {
-      findings.append(.request(request))
+    } else if !isInObject, let request = LoggedRequest(value, fields) {
+      // A server may log an operation within its line on a request.
+      if request.hasValue || !visitParts(of: fields, depth: depth) { findings.append(.request(request)) }
     } else if isBareOperation(fields, isInObject: isInObject) {
       addBareOperation(value, isInObject: isInObject)
     } else if !isOfSDK, !joinDockerLine(fields, depth: depth) {
-      let count = findings.count
-      for field in fields where field.value.hasParts || field.value.bytes.contains(UInt8(ascii: ":")) {
-        visit(field.value, depth: depth + 1, isInObject: true)
-      }
       // An SDK writes a custom event as an object with one field.
-      if findings.count == count, depth == 0, fields.count == 1 {
+      if !visitParts(of: fields, depth: depth), depth == 0, fields.count == 1 {
         findings.append(.event(Array(value.bytes), isOfSDK: false))
       }
     }
+  }
+
+  /// Returns whether the fields hold anything.
+  private func visitParts(of fields: [(name: String, value: RawJSON)], depth: Int) -> Bool {
+    let count: Int = findings.count
+    for field in fields where field.value.hasParts || field.value.bytes.contains(UInt8(ascii: ":")) {
+      visit(field.value, depth: depth + 1, isInObject: true)
+    }
+    return findings.count > count
   }
 
   /// Go and C# write the key as `EddyOperation` unless they are told otherwise.

@@ -282,9 +282,9 @@ package struct OperationFiles {
   package mutating func history(unit: TimeUnit?) throws(MalformedEntry) -> History {
     if let place = requests.firstAmbiguous(amongOperations: operationCount) {
       missingInput.append(
-        "\(source.text(of: place)) has a \"method\" and no value, so it may be from an access log. "
-          + "Remove such lines, or rename \"method\" to \"op\" in the operations.")
-    } else if let place = requests.firstLeftOut {
+        "\(source.text(of: place)) has a \"method\", and may be from an access log or an operation. "
+          + "Remove the access log, or rename \"method\" to \"op\" in the operations.")
+    } else if let place = requests.firstLeftOut() {
       report.warnings.append("ignored an access log, whose first line is \(source.text(of: place))")
     }
     var assembly = HistoryAssembly(source: source, report: report, missingInput: missingInput)

@@ -1,34 +1,10 @@
 import EddyWire
 
-/// Decides whether a line with a `method` and no value is an operation, or is from a server's access log.
+/// Decides whether a line with a `method` is an operation, or is from a server's access log.
 ///
-/// It is an operation if it needs no value, like a delete, and has the unknown fields of a `method` line with a value.
+/// A line without a value is an operation if it needs none, like a delete, and has the unknown fields of a `method` line with a
+/// value. Any other is left out, which makes the history ambiguous unless the line cannot change a verdict.
 struct RequestLines {
-  /// A call that only `method` names.
-  struct Request {
-    let json: RawJSON
-    let names: [String]
-    let hasValue: Bool
-    /// Whether it is a delete, or a read that found nothing.
-    let needsNoValue: Bool
-    let hasResult: Bool
-
-    /// Nil for other objects.
-    init?(_ json: RawJSON, _ fields: [(name: String, value: RawJSON)]) {
-      let known: [OperationField?] = fields.map { OperationField(name: $0.name) }
-      guard known.contains(.method) else { return nil }
-      let words: [String] = zip(known, fields).compactMap { field, member in
-        [.method, .status, .type].contains(field) ? member.value.string?.lowercased().filter(\.isLetter) : nil
-      }
-      needsNoValue = words.contains("delete") || words.contains("notfound")
-      // The operations on a single register have no key either.
-      guard OperationField.describeRequest(needsNoValue ? known + [.key] : known) else { return nil }
-      (self.json, names) = (json, fields.map(\.name))
-      hasValue = known.contains { [.value, .input, .output].contains($0) }
-      hasResult = known.contains(.result)
-    }
-  }
-
   struct Line {
     let json: RawJSON
     let writer: LineTable.Writer
@@ -38,35 +14,47 @@ struct RequestLines {
   /// The names of the fields that Eddy does not know.
   private typealias Shape = Set<String>
 
+  private struct Group: Hashable {
+    let shape: Shape
+    let isComplete: Bool
+    let subject: LoggedRequest.Subject
+  }
+
   private var shapesWithValues: Set<Shape> = []
-  private var held: [Shape: [Line]] = [:]
-  /// The number of `method` lines that are operations, and the first of them without a value.
+  /// The lines that are no operations so far. Of a group that cannot become any, only the first.
+  private var held: [Group: [Line]] = [:]
+  /// The number of `method` lines that are operations, of those with a value, and of these with the fields of a logger.
   private var count: Int = 0
-  private var firstWithoutValue: HistorySource.Place?
-  /// The first line that lacks its value, and the first one that has no sign of an access log.
-  private var firstIncomplete, firstPlain: HistorySource.Place?
+  private var valueCount: Int = 0
+  private var loggedCount: Int = 0
+  /// The first of those operations without a value, and the first with the fields of a logger.
+  private var firstWithoutValue, firstLogged: HistorySource.Place?
 
   /// Takes a line with a value. Returns the earlier lines that have turned out to be operations.
   mutating func addWithValue(names: [String]) -> [Line] {
     let shape: Shape = Self.shape(of: names)
-    shapesWithValues.insert(shape)
-    let lines: [Line] = held.removeValue(forKey: shape) ?? []
-    (count, firstWithoutValue) = (count + 1 + lines.count, firstWithoutValue ?? lines.first?.place)
+    (count, valueCount) = (count + 1, valueCount + 1)
+    guard shapesWithValues.insert(shape).inserted else { return [] }
+    let lines: [Line] = LoggedRequest.Subject.allCases.flatMap {
+      held.removeValue(forKey: Group(shape: shape, isComplete: true, subject: $0)) ?? []
+    }
+    (count, firstWithoutValue) = (count + lines.count, firstWithoutValue ?? lines.first?.place)
     return lines
   }
 
   /// Returns the lines that are now known to be operations.
-  mutating func add(_ request: Request, by writer: LineTable.Writer, _ place: HistorySource.Place) -> [Line] {
+  mutating func add(_ request: LoggedRequest, by writer: LineTable.Writer, _ place: HistorySource.Place)
+    -> [Line]
+  {
     let line = Line(json: request.json, writer: writer, place: place)
-    if request.hasValue { return addWithValue(names: request.names) + [line] }
-    guard request.needsNoValue || request.hasResult else {
-      firstIncomplete = firstIncomplete ?? place
-      return []
+    if request.hasValue {
+      if request.isOfLogger { (loggedCount, firstLogged) = (loggedCount + 1, firstLogged ?? place) }
+      return addWithValue(names: request.names) + [line]
     }
-    let shape: Shape = Self.shape(of: request.names)
-    if shape.isEmpty { firstPlain = firstPlain ?? place }
-    guard shapesWithValues.contains(shape) else {
-      held[shape, default: []].append(line)
+    let group = Group(
+      shape: Self.shape(of: request.names), isComplete: request.isComplete, subject: request.subject)
+    guard group.isComplete, shapesWithValues.contains(group.shape) else {
+      if group.isComplete || held[group] == nil { held[group, default: []].append(line) }
       return []
     }
     (count, firstWithoutValue) = (count + 1, firstWithoutValue ?? place)
@@ -75,14 +63,26 @@ struct RequestLines {
 
   /// At the end of the input: the first line that may be either.
   func firstAmbiguous(amongOperations total: Int) -> HistorySource.Place? {
-    shapesWithValues.isEmpty ? firstPlain : firstLeftOut ?? (total > count ? firstWithoutValue : nil)
+    let leftOut: HistorySource.Place? = firstLeftOut { (group: Group) -> Bool in
+      switch group.subject {
+      case .server: shapesWithValues.contains(group.shape)
+      case .readWithoutResult: count > 0
+      case .data: true
+      }
+    }
+    let isMixed: Bool = total > count
+    return leftOut ?? (isMixed ? firstWithoutValue : nil)
+      ?? (isMixed || loggedCount < valueCount ? firstLogged : nil)
   }
 
   /// At the end of the input: the first line that has not become an operation.
-  var firstLeftOut: HistorySource.Place? {
+  func firstLeftOut() -> HistorySource.Place? { firstLeftOut { _ in true } }
+
+  private func firstLeftOut(where isIncluded: (Group) -> Bool) -> HistorySource.Place? {
     // Any order gives the same minimum.
-    let places: [HistorySource.Place] = held.values.map { $0[0].place } + [firstIncomplete].compactMap(\.self)
-    return places.min { ($0.file, $0.line) < ($1.file, $1.line) }
+    held.filter { isIncluded($0.key) }.map { $0.value[0].place }.min {
+      ($0.file, $0.line) < ($1.file, $1.line)
+    }
   }
 
   private static func shape(of names: [String]) -> Shape {
