@@ -228,7 +228,7 @@ package final class SeedSweep {
 
   /// Such as `20/50 seeds done, 3 failing; about 9 s left`, followed by the progress of the lowest slow seed.
   package var progress: String {
-    let counts = "\(finished + finishedInBatches)/\(seeds.count) seeds done, \(tally.summary)"
+    let counts = "\(finished + finishedInBatches)/\(seeds.count) \(noun)s done, \(tally.summary)"
     let slow: String? = slowSeeds.keys.min().flatMap { slowSeeds[$0] }
     let parts: [String?] = [counts, pace.timeLeft(for: seeds.count - finished - finishedInBatches), slow]
     return parts.compactMap(\.self).joined(separator: "; ")
