@@ -30,6 +30,20 @@ import Testing
     try expectEqual(folder.text(of: "notes"), "old\n")
   }
 
+  @Test(arguments: [
+    (".env.local", "SEED=k9f8e7d6"), ("credentials", "k9f8e7d6"), ("app.ini", "DB_PASSWORD=k9f8e7d6"),
+    ("app.json", #"{"apiKey": "k9f8e7d6"}"#), ("app.yaml", "password:\n  k9f8e7d6"),
+    ("app.conf", "db=postgres://a-long-user-name:k9f8e7d6@db"),
+    ("site.pem", "-----BEGIN PRIVATE KEY-----\nk9f8e7d6"),
+  ])
+  func aFileThatMayHoldASecretIsNotQuoted(name: String, content: String) throws {
+    try folder.shell("printf '%s\\n' '\(content)' > \(name); chmod 644 \(name)")
+    let (code, text) = try crash("cp notes \(name)", "--no-reruns")
+    expectEqual(code, 1, "\(text)")
+    expectContains(text, "before the command: \(content.utf8.count + 1) bytes\n")
+    expectLacks(text, "k9f8e7d6")
+  }
+
   @Test(arguments: [("test -s notes", "was empty"), ("grep -q new notes", "had its old content")])
   func aSilentCheckIsShownWithItsFile(check: String, content: String) throws {
     let (code, text) = try crash("echo new > notes", "--after '\(check)' --no-reruns")

@@ -156,14 +156,15 @@ struct FileRule {
     let (old, new): ([UInt8], [UInt8]) = (snapshot.bytes(of: file.old), snapshot.bytes(of: file.new))
     let difference: Int = zip(left ?? [], new).prefix(while: ==).count
     let start: Int = max(0, difference - 20)
+    let isSecret: Bool =
+      isPrivate(path) || FileExcerpt.hasSecretName(path)
+      || [old, new, left ?? []].contains { FileExcerpt(bytes: $0, start: start).mayHaveSecret }
     func describe(_ bytes: [UInt8]?) -> String {
       guard let bytes, !bytes.isEmpty else { return bytes == nil ? "missing" : "empty" }
       let size: String = bytes.count.counted("byte")
       if bytes.allSatisfy({ $0 == 0 }) { return "\(size), all zeros" }
-      guard !isPrivate(path), bytes.count > start else { return size }
-      let whole: String = String(decoding: bytes[start...].prefix(1_000), as: UTF8.self).masked
-      let text: String = String(whole.prefix(50)).debugDescription
-      return "\(size), \(start > 0 ? "from byte \(start.grouped) " : "")\(text)\(whole.count > 50 ? "…" : "")"
+      guard !isSecret, let text = FileExcerpt(bytes: bytes, start: start).text else { return size }
+      return "\(size), \(text)"
     }
     let shown: String = name(of: path).visible(limit: 200)
     let rest: String =
