@@ -137,7 +137,7 @@ import Testing
     ("'method': 'GET', 'status': 'ok', 'output': 2", .invalid), ("'method': 'PUT', 'input': 2", .invalid),
     ("'method': 'GET', 'status': 404", .unknown), ("'method': 'DEL', 'status': 'ok'", .unknown),
     ("'method': 'read', 'type': 'ok'", .unknown), ("'method': 'GET', 'value': 2, 'level': 'info'", .unknown),
-    ("'method': 'DELETE', 'path': '/session/9', 'status': 204", .valid),
+    ("'method': 'DELETE', 'path': '/session/9', 'status': 204", .unknown),
   ])
   func aRequestWithoutAKeyIsNotDropped(line: String, expected: Validity) throws {
     try expectEqual(check(line, between: "'method'", "register"), expected)
@@ -151,6 +151,7 @@ import Testing
   @Test(arguments: [
     "'method': 'DELETE', 'path': '/session/9', 'status': 204",
     "'method': 'Put', 'level': 'info', 'code': 'OK'",
+    "'method': 'POST', 'request_uri': '/login', 'status': 200", "'severity': 'INFO', 'method': 'Check'",
     "'method': 'GET', 'key': 'x', 'result': 'ok', 'msg': 'request', 'error': null",
   ])
   func aServersLineThatCannotMatterIsIgnored(line: String) throws {

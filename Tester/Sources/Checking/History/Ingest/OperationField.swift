@@ -77,7 +77,7 @@ enum OperationField: String {
         || has(.value, .input) && has(.type, .status, .process, .clientID))
   }
 
-  /// Whether they are the fields of a call that only `method` names. One on a single register has no key.
+  /// Whether they are the fields of a call that only `method` names. It needs no key, because a single register has none.
   static func describeRequest(_ fields: [OperationField?]) -> Bool {
     fields.contains(.method) && !fields.contains(.function) && !fields.contains(.op)
       && describeCall(fields + [.key])

@@ -2,16 +2,6 @@ import EddyWire
 
 /// A JSON object with a start, whose call only `method` names.
 struct LoggedRequest {
-  /// What the line tells if it has no value.
-  enum Subject: CaseIterable {
-    /// It names no key, and has the fields of a logger or a URL.
-    case server
-    /// A read has succeeded, with an unknown result.
-    case readWithoutResult
-    /// It may have changed or observed the data.
-    case data
-  }
-
   private static let namesOfURLs: [String] = ["path", "url", "uri"]
 
   let json: RawJSON
@@ -20,7 +10,8 @@ struct LoggedRequest {
   let isOfLogger: Bool
   /// Whether it is a whole operation without a value: a delete, a read that found nothing, or a call with a `result`.
   let isComplete: Bool
-  let subject: Subject
+  /// False for a read that has succeeded with an unknown result, and for a line with unknown fields that names no key.
+  let mayMatter: Bool
 
   /// Nil for other objects.
   init?(_ json: RawJSON, _ fields: [(name: String, value: RawJSON)]) {
@@ -48,6 +39,6 @@ struct LoggedRequest {
       && words(of: .status, .type, .result).allSatisfy(successes.contains)
       && words(of: .error).allSatisfy(\.isEmpty)
       && (isOfLogger || !known.contains(.result))
-    subject = !hasKey && (isOfLogger || hasURL) ? .server : isPlainRead ? .readWithoutResult : .data
+    mayMatter = !isPlainRead && (hasKey || !known.contains(nil))
   }
 }

@@ -17,17 +17,19 @@ struct RequestLines {
   private struct Group: Hashable {
     let shape: Shape
     let isComplete: Bool
-    let subject: LoggedRequest.Subject
+    let mayMatter: Bool
   }
 
   private var shapesWithValues: Set<Shape> = []
   /// The lines that are no operations so far. Of a group that cannot become any, only the first.
   private var held: [Group: [Line]] = [:]
-  /// The number of `method` lines that are operations, of those with a value, and of these with the fields of a logger.
+  /// The number of `method` lines that are operations.
   private var count: Int = 0
+  /// The number of those that have a value.
   private var valueCount: Int = 0
+  /// The number of those that have a value and the fields of a logger.
   private var loggedCount: Int = 0
-  /// The first of those operations without a value, and the first with the fields of a logger.
+  /// The first such operation without a value, and the first with the fields of a logger.
   private var firstWithoutValue, firstLogged: HistorySource.Place?
 
   /// Takes a line with a value. Returns the earlier lines that have turned out to be operations.
@@ -35,8 +37,8 @@ struct RequestLines {
     let shape: Shape = Self.shape(of: names)
     (count, valueCount) = (count + 1, valueCount + 1)
     guard shapesWithValues.insert(shape).inserted else { return [] }
-    let lines: [Line] = LoggedRequest.Subject.allCases.flatMap {
-      held.removeValue(forKey: Group(shape: shape, isComplete: true, subject: $0)) ?? []
+    let lines: [Line] = [false, true].flatMap {
+      held.removeValue(forKey: Group(shape: shape, isComplete: true, mayMatter: $0)) ?? []
     }
     (count, firstWithoutValue) = (count + lines.count, firstWithoutValue ?? lines.first?.place)
     return lines
@@ -52,7 +54,7 @@ struct RequestLines {
       return addWithValue(names: request.names) + [line]
     }
     let group = Group(
-      shape: Self.shape(of: request.names), isComplete: request.isComplete, subject: request.subject)
+      shape: Self.shape(of: request.names), isComplete: request.isComplete, mayMatter: request.mayMatter)
     guard group.isComplete, shapesWithValues.contains(group.shape) else {
       if group.isComplete || held[group] == nil { held[group, default: []].append(line) }
       return []
@@ -63,13 +65,8 @@ struct RequestLines {
 
   /// At the end of the input: the first line that may be either.
   func firstAmbiguous(amongOperations total: Int) -> HistorySource.Place? {
-    let leftOut: HistorySource.Place? = firstLeftOut { (group: Group) -> Bool in
-      switch group.subject {
-      case .server: shapesWithValues.contains(group.shape)
-      case .readWithoutResult: count > 0
-      case .data: true
-      }
-    }
+    // If `method` names operations too, nothing tells a server's line from a client's.
+    let leftOut: HistorySource.Place? = firstLeftOut { count > 0 || $0.mayMatter }
     let isMixed: Bool = total > count
     return leftOut ?? (isMixed ? firstWithoutValue : nil)
       ?? (isMixed || loggedCount < valueCount ? firstLogged : nil)
