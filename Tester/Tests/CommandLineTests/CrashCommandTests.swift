@@ -31,17 +31,29 @@ import Testing
   }
 
   @Test(arguments: [
+    ("secrets/db", "k9f8e7d6"), ("a.json", #"{"stripeKey": "k9f8e7d6"}"#),
+    ("b.json", #"{"tokens": ["k9f8e7d6"]}"#),
+    ("c.conf", "bob:k9f8e7d6@tcp(db)"), ("cluster", "client-key-data: k9f8e7d6"), ("d", "ghp_k9f8e7d6Lm4Qx"),
     (".env.local", "SEED=k9f8e7d6"), ("credentials", "k9f8e7d6"), ("app.ini", "DB_PASSWORD=k9f8e7d6"),
     ("app.json", #"{"apiKey": "k9f8e7d6"}"#), ("app.yaml", "password:\n  k9f8e7d6"),
     ("app.conf", "db=postgres://a-long-user-name:k9f8e7d6@db"),
     ("site.pem", "-----BEGIN PRIVATE KEY-----\nk9f8e7d6"),
   ])
   func aFileThatMayHoldASecretIsNotQuoted(name: String, content: String) throws {
-    try folder.shell("printf '%s\\n' '\(content)' > \(name); chmod 644 \(name)")
+    try folder.shell("mkdir secrets; printf '%s\\n' '\(content)' > \(name); chmod 644 \(name)")
     let (code, text) = try crash("cp notes \(name)", "--no-reruns")
     expectEqual(code, 1, "\(text)")
     expectContains(text, "before the command: \(content.utf8.count + 1) bytes\n")
     expectLacks(text, "k9f8e7d6")
+  }
+
+  @Test func aStoredRunHasNoCopyOfTheFiles() throws {
+    try folder.shell("echo k9f8e7d6 > vault")
+    let (code, text) = try crash("cp vault copy; echo new > notes", "--no-reruns --store results")
+    expectEqual(code, 1, "\(text)")
+    try expectEqual(
+      folder.shell("grep -rl k9f8e7d6 results; ls results/latest/results.json").text,
+      "results/latest/results.json\n")
   }
 
   @Test(arguments: [("test -s notes", "was empty"), ("grep -q new notes", "had its old content")])

@@ -83,7 +83,9 @@ extension SimulationSession {
       inputs.interrupted = interrupted
       // If the directory cannot be written, the conclusion reports that.
       try? directory.write(inputs.json.prettyPrinted + "\n", to: RunInputs.fileName)
-      let data = test.keptData.copy(to: directory.nodeData, limit: request.keptDataLimit)
+      // The files of `eddy crash` are the user's own, such as a password store.
+      let limit: Int = request.project.crash == nil ? request.keptDataLimit : 0
+      let data = test.keptData.copy(to: directory.nodeData, limit: limit)
       if data.fileCount > 0 { files.facts["data"] = JSONValue.string(directory.nodeData) }
       return data.lines(directory: showsBriefly ? nil : directory.nodeData)
     }

@@ -157,19 +157,20 @@ struct FileRule {
     let difference: Int = zip(left ?? [], new).prefix(while: ==).count
     let start: Int = max(0, difference - 20)
     let isSecret: Bool =
-      isPrivate(path) || FileExcerpt.hasSecretName(path)
+      isPrivate(path) || FileExcerpt.hasSecretName(name(of: path))
       || [old, new, left ?? []].contains { FileExcerpt(bytes: $0, start: start).mayHaveSecret }
     func describe(_ bytes: [UInt8]?) -> String {
       guard let bytes, !bytes.isEmpty else { return bytes == nil ? "missing" : "empty" }
       let size: String = bytes.count.counted("byte")
       if bytes.allSatisfy({ $0 == 0 }) { return "\(size), all zeros" }
-      guard !isSecret, let text = FileExcerpt(bytes: bytes, start: start).text else { return size }
+      guard !isSecret, let text = FileExcerpt(bytes: bytes, start: start).quote else { return size }
       return "\(size), \(text)"
     }
     let shown: String = name(of: path).visible(limit: 200)
     let rest: String =
       others.isEmpty
       ? "" : " It also destroyed \(others.map { $0.visible(limit: 100) }.enumerated(limit: 3))."
+    let omission: String = isSecret ? " Its content is left out, because it may hold a secret." : ""
     let lines: [String] = [
       "before the command: \(describe(old))", "after the command:  \(describe(new))",
       "after the crash:    \(describe(left))",
@@ -177,7 +178,7 @@ struct FileRule {
     let advice: String =
       file.isReplaced && left != nil
       ? "" : "\nTo keep it, write a new file, flush and fsync that, and rename it over the old one."
-    return "The crash destroyed `\(shown)`.\(rest)".quoting(lines)
+    return "The crash destroyed `\(shown)`.\(rest)\(omission)".quoting(lines)
       + advice + "\nIf this file may be lost, add --ignore \(shown.shellQuoted)."
   }
 }
