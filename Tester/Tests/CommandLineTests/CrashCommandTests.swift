@@ -47,6 +47,14 @@ import Testing
     expectLacks(text, "k9f8e7d6")
   }
 
+  @Test func aStoredRunHasNoBytesOfALostWrite() throws {
+    let (code, text) = try crash(Self.replacing, "--disk-faults strict --no-reruns --store results")
+    expectEqual(code, 1, "\(text)")
+    let record = try folder.text(of: "results/latest/disks.jsonl")
+    expectContains(record, #""bytes":"""#)
+    expectLacks(record, Data("new\n".utf8).base64EncodedString())
+  }
+
   @Test func aStoredRunHasNoCopyOfTheFiles() throws {
     try folder.shell("echo k9f8e7d6 > vault")
     let (code, text) = try crash("cp vault copy; echo new > notes", "--no-reruns --store results")

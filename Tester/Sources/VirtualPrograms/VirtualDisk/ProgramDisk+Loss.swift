@@ -29,7 +29,7 @@ extension ProgramDisk {
     numbers = Set(numbers).sorted()
     let half = Self.toldLimit.changes / 2
     let untold = numbers.count > 2 * half ? numbers[half]..<numbers[numbers.count - half] : 0..<0
-    let length = min(max(Self.toldLimit.bytes / max(1, numbers.count), 128), 1 << 14)
+    let length = !recordsContent ? 0 : min(max(Self.toldLimit.bytes / max(1, numbers.count), 128), 1 << 14)
     var lost = inodes.flatMap { lostNames(of: $0, untold: untold, length: length) }
     for file in inodes where !file.data.changes.isEmpty { lost += undo(file, untold: untold, length: length) }
     attempt { () throws(Errno) in try tree.restoreNames(of: inodes) }

@@ -76,6 +76,8 @@ package final class ProgramDisk {
   package var lastError: Instant?
   /// Whether a service has synced a file that is not on the disk.
   var isInexact: Bool = false
+  /// Whether the record of a power loss has the bytes that it discards.
+  package var recordsContent: Bool = true
 
   package init(_ conditions: DiskConditions, below tree: DiskTree, seed: UInt64, owner: Owner) {
     var random = SeededGenerator(seed: seed)

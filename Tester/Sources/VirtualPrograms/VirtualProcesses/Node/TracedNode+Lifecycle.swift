@@ -314,6 +314,9 @@ extension TracedNode {
       }
       ?? DiskTree(folder: folder, name: name)
     if setup.crashesCommand { tree.workingDirectory = setup.services?.all[node].program.workingDirectory }
-    return ProgramDisk(conditions.of(node: name), below: tree, seed: seed, owner: owner)
+    let disk = ProgramDisk(conditions.of(node: name), below: tree, seed: seed, owner: owner)
+    // The files of `eddy crash` are the user's own.
+    disk.recordsContent = !setup.crashesCommand
+    return disk
   }
 }

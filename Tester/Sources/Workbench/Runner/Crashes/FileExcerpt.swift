@@ -22,7 +22,7 @@ struct FileExcerpt {
   var mayHaveSecret: Bool {
     let around: String = text(from: start - Self.context.before, to: start + Self.context.after)
     let near: String = text(from: start - Self.randomLength, to: start + 2 * Self.length)
-    return around.masked != around || around.contains(/PRIVATE KEY|key-data|\w:[^\s:@]{1,100}@/)
+    return around.masked != around || around.contains(/PRIVATE KEY|key-data|mnemonic|\w:[^\s:@]{1,100}@/)
       || around.split { !$0.isLetter && !"_-".contains($0) }.contains(where: Self.isCredential)
       || near.split { !$0.isLetter && !$0.isNumber }.contains(where: Self.mayBeRandom)
   }
@@ -45,9 +45,9 @@ struct FileExcerpt {
 
   /// `key` alone usually names data, but `stripeKey` does not.
   private static func isCredential(_ word: Substring) -> Bool {
-    let name: String = word.replacing("Key", with: "_key").lowercased()
+    let name: String = word.replacing("Key", with: "_key").uppercased()
     return !["key", "keys"].contains(word.lowercased())
-      && [name, name.hasSuffix("s") ? String(name.dropLast()) : ""].contains(
+      && [name, name.hasSuffix("S") ? String(name.dropLast()) : ""].contains(
         where: CredentialName.isCredential(variable:))
   }
 }
