@@ -37,6 +37,7 @@ import Testing
     (".env.local", "SEED=k9f8e7d6"), ("credentials", "k9f8e7d6"), ("app.ini", "DB_PASSWORD=k9f8e7d6"),
     ("app.json", #"{"apiKey": "k9f8e7d6"}"#), ("app.yaml", "password:\n  k9f8e7d6"),
     ("app.conf", "db=postgres://a-long-user-name:k9f8e7d6@db"),
+    ("wallet", "mnemonic k9f8e7d6"),
     ("site.pem", "-----BEGIN PRIVATE KEY-----\nk9f8e7d6"),
   ])
   func aFileThatMayHoldASecretIsNotQuoted(name: String, content: String) throws {
@@ -45,6 +46,12 @@ import Testing
     expectEqual(code, 1, "\(text)")
     expectContains(text, "before the command: \(content.utf8.count + 1) bytes\n")
     expectLacks(text, "k9f8e7d6")
+  }
+
+  @Test(arguments: ["cd $PWD", "key=1"])
+  func anOrdinaryNameIsNoSignOfASecret(content: String) throws {
+    try folder.shell("echo '\(content)' > notes")
+    try expectContains(crash("echo new > notes", "--no-reruns").text, "bytes, \"\(content)\\n\"")
   }
 
   @Test func aStoredRunHasNoBytesOfALostWrite() throws {
